@@ -3,6 +3,7 @@ package sh.crit.e2d.shell.internal;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.ops4j.pax.exam.CoreOptions.systemPackage;
 import static sh.crit.e2d.testkit.osgi.BundleOptions.dependency;
@@ -25,6 +26,7 @@ import org.osgi.framework.ServiceRegistration;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.node.ClusterManager;
 import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.runtime.Starting;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.launcher.internal.framework.SystemPackages;
 import sh.crit.e2d.shell.internal.control.Client;
@@ -96,10 +98,25 @@ class ShellOSGiTest {
     }
   }
 
+  @Test
+  void aCommandWaitsWhileTheNodeStartsButTheStatusDoesNot() throws Exception {
+    framework.context().registerService(Starting.class, new Starting() {}, null);
+    try (Client status = new Client(socket);
+        Client members = new Client(socket)) {
+      status.line(false, "status");
+      assertNotEquals(0, status.reply().exitCode());
+      members.line(false, "members");
+      await().atMost(Duration.ofMinutes(1)).until(ShellOSGiTest::aCommandWaits);
+      framework.context().registerService(NODE, nodeService, null);
+
+      assertEquals(0, members.reply().exitCode());
+    }
+  }
+
   private static boolean aCommandWaits() {
     return Thread.getAllStackTraces().values().stream()
         .flatMap(Stream::of)
-        .anyMatch(frame -> frame.getMethodName().equals("awaitReplacement"));
+        .anyMatch(frame -> frame.getMethodName().equals("awaitComponent"));
   }
 
   @Test

@@ -17,6 +17,7 @@ import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -277,8 +278,8 @@ public final class FrameworkHost {
   }
 
   /** Registers a service of the launcher for the bundles. The framework must have been started. */
-  public <T> void register(Class<T> type, T service) {
-    framework.getBundleContext().registerService(type, service, null);
+  public <T> ServiceRegistration<T> register(Class<T> type, T service) {
+    return framework.getBundleContext().registerService(type, service, null);
   }
 
   /** Begins to stop the framework, and returns at once. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jline.utils.Signals;
+import org.osgi.framework.ServiceRegistration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -22,6 +23,7 @@ import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.runtime.NodeLog;
 import sh.crit.e2d.internal.runtime.RecentLog;
+import sh.crit.e2d.internal.runtime.Starting;
 import sh.crit.e2d.launcher.internal.framework.Assembly;
 import sh.crit.e2d.launcher.internal.framework.AvailablePlugin;
 import sh.crit.e2d.launcher.internal.framework.FeatureReader;
@@ -175,6 +177,7 @@ public final class NodeRun {
       throws E2dException {
     try {
       host.start(assembly);
+      ServiceRegistration<Starting> starting = host.register(Starting.class, new Starting() {});
       host.register(WarningSource.class, (CodedWarnings) LaunchLogging::notices);
       host.register(
           WarningSource.class,
@@ -189,6 +192,7 @@ public final class NodeRun {
       if (!stop.cancelsStart()) {
         host.startLater(assembly);
       }
+      starting.unregister();
     } catch (E2dException | RuntimeException e) {
       if (!stop.ending()) {
         throw e;

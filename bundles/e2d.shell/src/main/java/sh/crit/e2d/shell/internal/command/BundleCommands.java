@@ -26,6 +26,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.runtime.Starting;
 import sh.crit.e2d.spi.command.Command;
 
 /**
@@ -110,7 +111,10 @@ public final class BundleCommands implements CommandSource {
         .map(context::getService);
   }
 
-  /** {@inheritDoc} If the component is being replaced, waits briefly for the new one. */
+  /**
+   * {@inheritDoc} If the node is still starting its bundles, or the component is being replaced,
+   * waits for the component.
+   */
   @Override
   public <T> Optional<T> with(Declaration command, Use<T> use) throws E2dException {
     do {
@@ -124,7 +128,7 @@ public final class BundleCommands implements CommandSource {
           }
         }
       }
-    } while (awaitReplacement(command.className()));
+    } while (awaitComponent(command));
     return Optional.empty();
   }
 
@@ -146,8 +150,12 @@ public final class BundleCommands implements CommandSource {
     }
   }
 
-  private boolean awaitReplacement(String name) {
-    Long gone = goneNanos.get(name);
+  /** The status never waits for the start, because it is how a start is watched. */
+  private boolean awaitComponent(Declaration command) {
+    if (!command.name().equals("status") && context.getServiceReference(Starting.class) != null) {
+      goneNanos.put(command.className(), System.nanoTime());
+    }
+    Long gone = goneNanos.get(command.className());
     if (gone == null
         || System.nanoTime() - gone > REPLACEMENT_NANOS
         || Thread.currentThread().isInterrupted()
