@@ -8,8 +8,6 @@ import sh.crit.e2d.api.error.E2dException;
  * all keys.
  */
 public interface KeyUsage {
-  /** The start of the warning that lists what fills the database. Alerts include this warning. */
-  String WARNING = "what fills etcd's database: ";
 
   /** Counts the usage under a prefix now, which takes a few seconds per gigabyte. */
   UsageView count(String prefix) throws E2dException;

@@ -44,7 +44,8 @@ public record UsageView(
   /**
    * A group of keys.
    *
-   * @param prefix the common prefix; for a part, one without a trailing slash is a single key
+   * @param prefix the common prefix; for a part, one without a trailing slash or colon is a single
+   *     key
    * @param resource the Kubernetes resource of the keys, or empty
    * @param namespace the Kubernetes namespace of the keys, or empty
    * @param keys the number of existing keys
@@ -72,4 +73,9 @@ public record UsageView(
 
   /** A key that was written often recently. */
   public record BusyKey(String key, double writesPerSecond, double growthBytesPerSecond) {}
+
+  /** Whether the name of a part stands for all keys that begin with it, and not for one key. */
+  public static boolean isGroup(String part) {
+    return part.endsWith("/") || part.endsWith(":");
+  }
 }

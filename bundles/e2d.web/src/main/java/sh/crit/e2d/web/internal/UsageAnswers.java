@@ -143,7 +143,7 @@ final class UsageAnswers {
   private Part part(Share share, NameFilter names) {
     String prefix = share.prefix();
     return new Part(
-        prefix.endsWith("/") && prefix.length() <= MAX_PREFIX_LENGTH ? idOf(prefix) : "",
+        UsageView.isGroup(prefix) && prefix.length() <= MAX_PREFIX_LENGTH ? idOf(prefix) : "",
         name(prefix, names),
         name(share.resource(), names),
         name(share.namespace(), names),

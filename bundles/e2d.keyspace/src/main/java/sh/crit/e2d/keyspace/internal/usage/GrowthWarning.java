@@ -211,7 +211,7 @@ final class GrowthWarning {
 
   private void setWarning(String facts, Share subject, long inUse) {
     String command = "e2d usage " + KeyText.quoted(subject.prefix().replaceFirst("^-", "\\\\x2d"));
-    line = Optional.of(KeyUsage.WARNING + facts + "; see " + KeyNames.quote(command));
+    line = Optional.of("what fills etcd's database: " + facts + "; see " + KeyNames.quote(command));
     wordedAt = clock.instant();
     wordedInUse = inUse;
   }
@@ -226,7 +226,8 @@ final class GrowthWarning {
 
   private static String name(Share part) {
     return part.resource().isEmpty()
-        ? (part.prefix().endsWith("/") ? "the prefix " : "the key ") + KeyNames.quote(part.prefix())
+        ? (UsageView.isGroup(part.prefix()) ? "the prefix " : "the key ")
+            + KeyNames.quote(part.prefix())
         : "the resource " + KeyNames.quote(part.resource());
   }
 }

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
+import sh.crit.e2d.internal.keyspace.UsageView;
 
 /** Counts the keys that have a given prefix. An instance is used for one count only. */
 final class KeyCounter {
@@ -73,7 +74,7 @@ final class KeyCounter {
   private boolean isInDoubt() {
     Stream<KeyGroup> parts =
         shown(sums.parts)
-            .filter(part -> part.name.endsWith("/") || part.keys != 1 || part.newKeys != 1);
+            .filter(part -> UsageView.isGroup(part.name) || part.keys != 1 || part.newKeys != 1);
     return Stream.concat(parts, shown(sums.namespaces))
         .anyMatch(group -> group.forgotten > group.bytes / 100);
   }

@@ -29,12 +29,23 @@ final class Prefixes {
 
   /**
    * Returns the name of the key's group under a prefix of the given length. The name is the key up
-   * to the end of its Kubernetes resource, or else up to the next slash, or else the whole key.
+   * to the end of its Kubernetes resource, or else up to the next slash or colon, or else the whole
+   * key.
    */
   static String part(String key, int prefixLength) {
     int resource = KubernetesKey.resourcePrefixLength(key);
-    int end = resource > prefixLength ? resource : key.indexOf('/', Math.max(1, prefixLength)) + 1;
+    int end = resource > prefixLength ? resource : afterSeparator(key, prefixLength);
     return cut(end == 0 ? key : key.substring(0, end), prefixLength);
+  }
+
+  /** Returns 0 if the key has no further separator. */
+  private static int afterSeparator(String key, int prefixLength) {
+    for (int i = Math.max(1, prefixLength); i < key.length(); i++) {
+      if (key.charAt(i) == '/' || key.charAt(i) == ':') {
+        return i + 1;
+      }
+    }
+    return 0;
   }
 
   static String cut(String key, int prefixLength) {

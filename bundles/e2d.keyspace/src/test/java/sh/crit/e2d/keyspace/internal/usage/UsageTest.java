@@ -28,7 +28,6 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.etcd.data.internal.RecordReader;
 import sh.crit.e2d.internal.etcd.data.DatabaseRecords;
 import sh.crit.e2d.internal.etcd.data.KeyRecord;
-import sh.crit.e2d.internal.keyspace.KeyUsage;
 import sh.crit.e2d.internal.keyspace.UsageView;
 import sh.crit.e2d.internal.keyspace.UsageView.BusyKey;
 import sh.crit.e2d.internal.keyspace.UsageView.LargeKey;
@@ -96,6 +95,18 @@ class UsageTest {
                     + value
                     + "\"}}")
             .collect(Collectors.joining(",", "{\"success\":[", "]}")));
+  }
+
+  @Test
+  void groupsKeysAtColonsToo() throws Exception {
+    put(30, 10, i -> "user:" + i);
+    put(20, 10, i -> "user:" + i + "/cart");
+    put(5, 10, i -> "job:" + i);
+    pass(1);
+
+    assertEquals(
+        List.of("user: 50", "job: 5"),
+        usage.count("").parts().stream().map(part -> part.prefix() + " " + part.keys()).toList());
   }
 
   private void compact() {
@@ -249,7 +260,7 @@ class UsageTest {
     put(10, 1020, i -> "/a/" + i);
     pass(60);
     warning.update(space);
-    String largest = KeyUsage.WARNING + "the prefix «/a/» has 10.0 KiB in 10 keys and ";
+    String largest = "what fills etcd's database: the prefix «/a/» has 10.0 KiB in 10 keys and ";
     assertEquals(
         largest
             + "0 B in old revisions; most was written to the prefix «/a/», 10.0 KiB in 60 s;"
