@@ -37,6 +37,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has the warning {{ $labels.code }}; see e2d status there"
+      - alert: E2dDataAtRisk
+        expr: max(e2d_data_at_risk{job="e2d"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "the data has fewer replicas or backups than intended; see e2d status"
       - alert: E2dMembersMissing
         expr: >-
           sum by (instance) (e2d_members_by_status{job="e2d", status=~"HEALTHY|UNKNOWN"})

@@ -1,7 +1,7 @@
-// The backups against their promise, their calendar, and the command that restores a point in time.
+// The backups, their calendar, and the command that restores a point in time.
 
-import { age, bar, byId, command, el, render, terms } from "./dom.js";
-import { bytes, count, dateTime, day, duration, millis, now, number, sentence, timeOfDay } from "./format.js";
+import { age, byId, command, el, render, terms } from "./dom.js";
+import { bytes, count, dateTime, day, duration, millis, now, number, timeOfDay } from "./format.js";
 
 const DAY = 86_400_000;
 const WEEKS = 5;
@@ -21,39 +21,10 @@ let dataDir;
 let reach = "";
 let picked = false;
 
-function beforeAge() {
-  if (!summary.verified) return "No backup has been verified since this node started checking, ";
-  if (summary.auto) return "The backup and its changes were last verified ";
-  return reach && !summary.late
-    ? "Later writes are stored as changes. The newest full backup was last up to date "
-    : "Later writes are not in a full backup yet. The newest one was last up to date ";
-}
-
 function promise() {
-  if (summary.promise === 0) return "none: backups are taken only on demand";
-  const promised = summary.auto
-    ? `a full backup at least daily, and every write is stored and verified within ${duration(summary.promise)}`
-    : `a backup every ${duration(summary.interval)}, and no write waits longer than ${duration(summary.promise)} for one`;
-  if (!summary.lacksSince)
-    return [
-      promised,
-      el("p", { class: "good" }, summary.auto ? "All writes are backed up." : "The newest backup contains all writes."),
-    ];
-  // Only the leader's node verifies the changes, so the others do not know when that was.
-  if (summary.auto && !summary.next && !summary.late) return promised;
-  const share = (now() - millis(summary.lacksSince)) / 1000 / summary.promise;
-  return [
-    promised,
-    el(
-      "p",
-      { class: share > 1 ? "bad" : "muted" },
-      summary.late && `${sentence(summary.late)} `,
-      beforeAge(),
-      age(summary.lacksSince),
-      ".",
-    ),
-    bar([share > 1 ? "over" : "used", share]),
-  ];
+  return summary.promise === 0
+    ? "none: backups are taken only on demand"
+    : `a backup is late if a write has waited ${duration(summary.promise)} for it`;
 }
 
 function lastTest() {
@@ -90,10 +61,8 @@ function lastDay() {
 }
 
 function showSummary() {
-  // The bar of the promise grows with the time.
-  const step = summary?.lacksSince && summary.promise > 0 && Math.floor(now() / summary.promise / 50);
   const outlook = [anySecond(), restoreTime(), lastDay()];
-  render("backups", [summary ?? null, reach, outlook, backups.map((backup) => backup.drilled), step], () => {
+  render("backups", [summary ?? null, reach, outlook, backups.map((backup) => backup.drilled)], () => {
     if (!summary) return el("p", { class: "bad" }, "No backups are configured: set snapshot.file.");
     if (!summary.read) return el("p", {}, `Reading ${summary.url}…`);
     return terms([
@@ -108,7 +77,7 @@ function showSummary() {
       ["Last failure", summary.failure && el("span", { class: "bad" }, summary.failure)],
       ["Unreadable", summary.unreadable && el("span", { class: "bad" }, summary.unreadable)],
       ["Incremental backups", reach],
-      ["Next", summary.next && [age(summary.next), summary.auto && " at the latest"]],
+      ["Next", summary.next && [age(summary.next), " at the latest"]],
       ["Restore test", lastTest()],
       ["Restore time", restoreTime()],
       ["Store", summary.url],
@@ -252,7 +221,16 @@ function showRestore() {
   render("calendar", [backups, chosen, day(now())], () => calendar(chosen));
   render("backup", ofDay(chosen), (all) => all.map(option));
   byId("backup").value = base ? secondAfter(base) : "";
-  render("restore-commands", [at, base?.id], () => commands(at, base));
+  const outdated = Boolean(summary.failure || summary.unreadable);
+  render("restore-commands", [at, base?.id, outdated], () => [
+    outdated &&
+      el(
+        "p",
+        { class: "bad" },
+        "The store has a problem, so it may hold later writes than this page knows of. Repair it before you choose a time.",
+      ),
+    commands(at, base),
+  ]);
 }
 
 export function showBackups(details, directory) {
@@ -261,7 +239,7 @@ export function showBackups(details, directory) {
   summary = details.backups;
   restorable = details.restorable;
   traffic = details.traffic;
-  const recorder = details.nodes.find((node) => node.report.reach && !node.report.backupLate);
+  const recorder = details.nodes.find((node) => node.report.reach );
   reach = summary?.reach || (recorder?.report.reach ?? "");
   showSummary();
   showRestore();

@@ -1,7 +1,7 @@
 // Keeps the connection to the node, and hands what it sends to the parts of the page.
 
 import { showBackups, showCalendar } from "./backups.js";
-import { showDeletions } from "./deletions.js";
+import { noteUndeletes, showDeletions } from "./deletions.js";
 import { age, bar, byId, command, el, list, refreshAges, render, table, terms } from "./dom.js";
 import { count, dateTime, day, duration, now, sentence, setNodeTime } from "./format.js";
 import { showMembers } from "./members.js";
@@ -23,13 +23,15 @@ let historyAt = 0;
 function showHeadline({ headline, since, details }) {
   byId("headline").className = headline.level;
   render("sentence", headline.text, (text) => text);
-  const assessment = details?.assessment;
-  render("advice", [headline, since, assessment], () => [
-    assessment &&
-      terms([
-        ["Writes", assessment.writes],
-        ["Data", assessment.data],
-      ]),
+  const { writes, data, rpo } = details?.assessment ?? {};
+  render("assessment", [writes, data, rpo], () =>
+    terms([
+      ["Writes", writes],
+      ["Data", data],
+      ["RPO", rpo],
+    ]),
+  );
+  render("advice", [headline, since], () => [
     el("p", {}, `Since ${dateTime(since)} UTC, `, age(since), ". ", headline.help),
     headline.command && [
       headline.where && el("p", {}, `On ${headline.where}:`),
@@ -150,6 +152,7 @@ async function loadHistory() {
   if (history) {
     shownHistory = wanted;
     showHistory(history);
+    noteUndeletes(history.events);
     showCalendar(history.backups);
   }
 }
@@ -166,7 +169,7 @@ async function explainSilence() {
     answer?.status === 401
       ? "The link has expired; e2d page prints a new one."
       : answer?.ok
-        ? "This node sends no updates: too many pages may be open on it, or a proxy may be buffering the updates."
+        ? "This node sends no updates: it may be starting, too many pages may be open on it, or a proxy may be buffering the updates."
         : "This node does not answer. Its etcd may still serve clients; every other node has this page too.";
   showOffline(lastNodeTime ? `${why} What you see is from ${dateTime(lastNodeTime)} UTC.` : why);
   document.title = "No connection · e2d";
@@ -207,6 +210,7 @@ document.addEventListener("visibilitychange", () => {
     stream.close();
   } else {
     heardAt = Date.now();
+    if (lastNodeTime) showOffline(`Reconnecting. What you see is from ${dateTime(lastNodeTime)} UTC.`);
     connect();
   }
 });

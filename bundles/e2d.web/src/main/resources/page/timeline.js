@@ -38,11 +38,15 @@ function withoutRepetitions(events) {
   });
 }
 
-function gaps(points) {
-  return points
+/** The periods of which this node knows nothing: long pauses, and the time before each start of e2d. */
+function gaps({ points, events }) {
+  const starts = events.filter((event) => event.kind === "start").map((event) => event.time);
+  const states = events.filter((event) => event.kind === "state");
+  const own = [...points, ...states].map((each) => each.time).sort((a, b) => a - b);
+  return own
     .slice(1)
-    .map((point, index) => ({ from: points[index].time, to: point.time, kind: "gap", title: "This node was down" }))
-    .filter((gap) => gap.to - gap.from > GAP_MILLIS);
+    .map((to, index) => ({ from: own[index], to, kind: "gap", title: "This node was down" }))
+    .filter(({ from, to }) => to - from > GAP_MILLIS || starts.some((start) => from < start && start <= to));
 }
 
 function lane(name, summary, marks, [begin, end]) {
@@ -65,7 +69,7 @@ function lane(name, summary, marks, [begin, end]) {
   );
 }
 
-function lanes(events, points, range) {
+function lanes(events, unknown, range) {
   const of = (kind) => events.filter((event) => event.kind === kind);
   const within = (kind) => of(kind).filter((event) => event.time >= range[0]).length;
   const title = (event) => `${dateTime(event.time)} ${event.node} ${event.text}`;
@@ -78,11 +82,11 @@ function lanes(events, points, range) {
     }));
   const ticks = (kind) =>
     of(kind).map((event) => ({ from: event.time, to: event.time, kind: "tick", title: title(event) }));
-  const states = periods("state", (event) => ({ kind: `period ${event.outcome}`, label: event.outcome }));
+  const states = periods("state", (event) => ({ kind: `period ${event.outcome}`, label: event.text.split(":")[0] }));
   const leaders = periods("leader", (event) => ({ kind: "period", label: event.text }));
   return [
-    lane("State", count(within("state"), "change"), [...states, ...gaps(points)], range),
-    lane("Leader", count(within("leader"), "change"), [...leaders, ...gaps(points)], range),
+    lane("State", count(within("state"), "change"), [...states, ...unknown], range),
+    lane("Leader", count(within("leader"), "change"), [...leaders, ...unknown], range),
     lane("Problems", number(within("ailment")), ticks("ailment"), range),
     lane("Healing", number(within("healing")), ticks("healing"), range),
     lane("Decisions", number(within("decision")), ticks("decision"), range),
@@ -126,8 +130,8 @@ function draw() {
   const events = withoutRepetitions(
     [...history.events, ...history.backups.map(backupEvent)].sort((a, b) => a.time - b.time),
   );
-  byId("lanes").replaceChildren(...lanes(events, history.points, range));
-  showCharts(history.points, gaps(history.points), range);
+  byId("lanes").replaceChildren(...lanes(events, gaps(history), range));
+  showCharts(history.points, gaps(history), range);
   showEvents(events, range[0]);
 }
 

@@ -467,7 +467,6 @@ public final class Keys {
           .byDefault("5m")
           .inAlpha()
           .property("intervalMillis", Pid.SNAPSHOT)
-          .property("backupIntervalMillis", Pid.WEB)
           .means(
               "Time between full backups, or `0` for manual only. `auto` takes them [as"
                   + " needed](../operate/backups.md#backup-schedule). Defaults to twice"

@@ -43,8 +43,6 @@ class PidPropertiesTest {
                 "caKey",
                 "cert",
                 "key",
-                "backupIntervalMillis",
-                "backupIntervalAuto",
                 "alertWebhook",
                 "alertFormat",
                 "alertCommand",

@@ -141,7 +141,9 @@ class DbOSGiTest {
             Optional.empty(),
             List.of(),
             List.of(),
-            NodeStatusView.BackupHealth.PENDING);
+            NodeStatusView.BackupHealth.PENDING,
+            Optional.empty(),
+            List.of());
     return (NodeService)
         Proxy.newProxyInstance(
             NodeService.class.getClassLoader(),

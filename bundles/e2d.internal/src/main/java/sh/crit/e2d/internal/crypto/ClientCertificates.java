@@ -9,11 +9,6 @@ import sh.crit.e2d.api.error.E2dException;
  * is registered on nodes that have a CA. Any thread may call it.
  */
 public interface ClientCertificates {
-  /**
-   * The prefix of warnings about tracked certificates. A warning's text changes only when its cause
-   * does.
-   */
-  String WARNING = "the client certificate ";
 
   /** Returns the tracked certificates, ordered by expiry; up to a minute old. Does not block. */
   List<ClientCertificateView> remembered();

@@ -7,6 +7,7 @@ import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.crypto.CertificateView;
+import sh.crit.e2d.internal.health.Cause;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.standby.StandbyView;
@@ -45,6 +46,9 @@ import sh.crit.e2d.internal.standby.StandbyView;
  *     companion reports only here why it waits
  * @param codedWarnings the warnings, each with a machine-readable code
  * @param backups whether the cluster is backed up
+ * @param rpoSeconds the age of the oldest write that no node has backed up; 0 if there is no such
+ *     write, and empty if the age is not known
+ * @param reports the problems that the nodes, including this one, report of themselves
  */
 public record NodeStatusView(
     String node,
@@ -74,7 +78,16 @@ public record NodeStatusView(
     Optional<CompanionView> companion,
     List<Notice> codedWaits,
     List<Notice> codedWarnings,
-    BackupHealth backups) {
+    BackupHealth backups,
+    Optional<Long> rpoSeconds,
+    List<Report> reports) {
+
+  /**
+   * A problem that a node reports of itself.
+   *
+   * @param cause the code of one of {@link Cause#REPORTED}
+   */
+  public record Report(String node, String cause) {}
 
   /** Whether the cluster is backed up, as far as this node knows. */
   public enum BackupHealth {
@@ -108,20 +121,23 @@ public record NodeStatusView(
     restores = List.copyOf(restores);
     codedWaits = List.copyOf(codedWaits);
     codedWarnings = List.copyOf(codedWarnings);
+    // The command line may read the status of a node that still runs 1.1.0.
+    rpoSeconds = rpoSeconds == null ? Optional.empty() : rpoSeconds;
+    reports = reports == null ? List.of() : List.copyOf(reports);
   }
 
   /** Returns a copy with the cluster's role in a standby setup. */
   public NodeStatusView with(Optional<StandbyView> part) {
-    return with(part, ailments, restores, codedWaits, codedWarnings, backups);
+    return with(part, ailments, restores, backups, rpoSeconds, reports);
   }
 
   private NodeStatusView with(
       Optional<StandbyView> part,
       List<HealthProblem> found,
       List<RestoreView> running,
-      List<Notice> waits,
-      List<Notice> warned,
-      BackupHealth health) {
+      BackupHealth health,
+      Optional<Long> rpo,
+      List<Report> reported) {
     return new NodeStatusView(
         node,
         state,
@@ -148,29 +164,36 @@ public record NodeStatusView(
         found,
         running,
         companion,
-        waits,
-        warned,
-        health);
+        codedWaits,
+        codedWarnings,
+        health,
+        rpo,
+        reported);
   }
 
   /** Returns a copy with these health problems. */
   public NodeStatusView withHealthProblems(List<HealthProblem> found) {
-    return with(standby, found, restores, codedWaits, codedWarnings, backups);
+    return with(standby, found, restores, backups, rpoSeconds, reports);
   }
 
   /** Returns a copy with these restores. */
   public NodeStatusView withRestores(List<RestoreView> running) {
-    return with(standby, ailments, running, codedWaits, codedWarnings, backups);
+    return with(standby, ailments, running, backups, rpoSeconds, reports);
   }
 
-  /** Returns a copy with these values of {@code codedWaits} and {@code codedWarnings}. */
-  public NodeStatusView withCodes(List<Notice> waits, List<Notice> warned) {
-    return with(standby, ailments, restores, waits, warned, backups);
+  /** Returns a copy with what all nodes together know. */
+  public NodeStatusView with(BackupHealth health, Optional<Long> rpo, List<Report> reported) {
+    return with(standby, ailments, restores, health, rpo, reported);
   }
 
-  /** Returns a copy with this state of the backups. */
-  public NodeStatusView withBackups(BackupHealth health) {
-    return with(standby, ailments, restores, codedWaits, codedWarnings, health);
+  /** The names of the nodes that report a problem, sorted. */
+  public List<String> reporters(Cause cause) {
+    return reports.stream()
+        .filter(each -> each.cause().equals(cause.code()))
+        .map(Report::node)
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /** Whether {@code codedWaits} or {@code codedWarnings} contains this code. */

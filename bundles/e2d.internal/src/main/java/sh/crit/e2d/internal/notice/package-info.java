@@ -1,2 +1,2 @@
-/** Warnings for the operator from any OSGi bundle, and the assessment of a node's status. */
+/** Warnings for the operator from any OSGi bundle. */
 package sh.crit.e2d.internal.notice;

@@ -19,19 +19,5 @@ public final class BackupProblems {
   /** The prefix of the problem if the backup's data differs from that of the other members. */
   public static final String WRONG_DATA = "may hold wrong data: ";
 
-  /**
-   * The prefix of a node's backup problem if its cluster is not the undisputed owner of the backup
-   * store.
-   */
-  public static final String OWNERSHIP = "the store holds two histories: ";
-
-  /** The text that follows {@link #OWNERSHIP} on the nodes of the cluster that owns the store. */
-  public static final String STILL_OWNER = "it belongs to this cluster, but ";
-
   private BackupProblems() {}
-
-  /** Whether a node's problem says that automatic restores do not use its cluster's new backups. */
-  public static boolean isDiverged(String problem) {
-    return problem.startsWith(OWNERSHIP) && !problem.startsWith(OWNERSHIP + STILL_OWNER);
-  }
 }

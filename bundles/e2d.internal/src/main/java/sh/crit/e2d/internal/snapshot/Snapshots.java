@@ -4,9 +4,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.DoctorView;
+import sh.crit.e2d.internal.health.Cause;
 import sh.crit.e2d.internal.node.CompanionView;
 
 /**
@@ -26,6 +28,12 @@ public interface Snapshots {
 
   /** A revision that the stored changes are known to reach, without using the store; 0 for none. */
   long changesRevision();
+
+  /**
+   * Makes this node read the store again soon, if another node knows a newest backup that this one
+   * does not. Never blocks.
+   */
+  void noteBackup(String id);
 
   /** The progress of the running calls of {@link #unpack}. Never blocks. */
   List<RestoreView> unpacking();
@@ -207,6 +215,8 @@ public interface Snapshots {
    * @param warnings how many warnings this node has about the store and its backups
    * @param changesOverdue a one-line message if changes have not reached the store in the promised
    *     time; empty if they have, or if this node does not know
+   * @param cause the kind of the problem; empty without one, and while the first backup is awaited
+   * @param promise how long a write may wait for a backup before that is late; zero for no limit
    */
   record State(
       String url,
@@ -217,7 +227,9 @@ public interface Snapshots {
       String provenTime,
       String currentTime,
       int warnings,
-      String changesOverdue) {}
+      String changesOverdue,
+      Optional<Cause> cause,
+      Duration promise) {}
 
   /**
    * The result of a restore test.

@@ -15,8 +15,8 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.commands.ErrorAnswer;
 import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.health.ClusterCondition;
 import sh.crit.e2d.internal.node.Assessment;
-import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.launcher.internal.client.ClientTimeouts;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 import sh.crit.e2d.spi.command.Call;
@@ -50,9 +50,12 @@ record WaitCommand(OfflineContext context) implements OfflineCommand {
       if (problem != null && !problem.isEmpty()) {
         return Optional.of(name + " " + problem);
       }
-      String condition = assessment.condition();
-      if (!condition.equals(Triage.HEALTHY) && !(condition.equals(Triage.READ_ONLY) && healthy)) {
-        return Optional.of("%s reports %s: %s".formatted(name, condition, assessment.action()));
+      ClusterCondition condition = ClusterCondition.of(assessment);
+      if (condition != ClusterCondition.HEALTHY
+          && !(condition == ClusterCondition.READ_ONLY && healthy)) {
+        String cause = assessment.problem().isEmpty() ? "" : assessment.problem() + "; ";
+        return Optional.of(
+            "%s reports %s: %s".formatted(name, condition.text(), cause + assessment.action()));
       }
       return Optional.ofNullable(pending)
           .flatMap(all -> all.stream().findFirst())

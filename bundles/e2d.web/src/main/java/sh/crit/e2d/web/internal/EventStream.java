@@ -69,7 +69,9 @@ final class EventStream {
     while (System.nanoTime() - end < 0) {
       Optional<String> next = viewers.next(shown, HEARTBEAT);
       shown = next.orElse(shown);
-      String time = "event: time\ndata: " + System.currentTimeMillis() + "\n\n";
+      // The time tells the page that its state is live, so it must not precede the first state.
+      String time =
+          shown.isEmpty() ? ":\n\n" : "event: time\ndata: " + System.currentTimeMillis() + "\n\n";
       out.write(
           (time + next.map(json -> "data: " + names.get().apply(json) + "\n\n").orElse(""))
               .getBytes(UTF_8));

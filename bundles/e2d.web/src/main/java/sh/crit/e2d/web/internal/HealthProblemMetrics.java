@@ -1,6 +1,5 @@
 package sh.crit.e2d.web.internal;
 
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -73,12 +72,12 @@ final class HealthProblemMetrics {
       healing
           .lastIn(decisions)
           .ifPresent(step ->
-              metrics.labelled(
+              metrics.time(
                   "e2d_healing_time_seconds",
                   "When this node last acted on an unhealthy member",
+                  step.time(),
                   "cause",
-                  healing.name(),
-                  Instant.parse(step.time()).toEpochMilli() / MILLIS));
+                  healing.name()));
     }
   }
 

@@ -3,8 +3,6 @@ package sh.crit.e2d.web.internal;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +10,9 @@ import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.crypto.ClientCertificateView;
+import sh.crit.e2d.internal.health.ClusterCondition;
+import sh.crit.e2d.internal.health.Judgement;
+import sh.crit.e2d.internal.health.Triage;
 import sh.crit.e2d.internal.keyspace.MassDeletionView;
 import sh.crit.e2d.internal.node.CompanionView;
 import sh.crit.e2d.internal.node.ExplanationView;
@@ -60,10 +61,8 @@ final class Metrics {
   private static void deletion(MetricsText metrics, MassDeletionView last) {
     metrics.gauge(
         "e2d_mass_deletion_keys", "Number of keys in the last mass deletion", (double) last.keys());
-    seconds(last.to())
-        .ifPresent(time ->
-            metrics.gauge(
-                "e2d_mass_deletion_time_seconds", "When the last mass deletion finished", time));
+    metrics.time(
+        "e2d_mass_deletion_time_seconds", "When the last mass deletion finished", last.to());
   }
 
   private void node(MetricsText metrics, NodeService core) {
@@ -87,6 +86,7 @@ final class Metrics {
           state.name(),
           flag(status.state() == state));
     }
+    judgement(metrics, Triage.judge(status));
     counts(metrics, status);
     warnings(metrics, status);
     members(metrics, status);
@@ -100,6 +100,28 @@ final class Metrics {
     decisions(metrics, core.explain(1));
     new HealthProblemMetrics(metrics)
         .add(status.ailments(), core.measurements(), core.explain(Integer.MAX_VALUE));
+  }
+
+  static void judgement(MetricsText metrics, Judgement judgement) {
+    for (ClusterCondition each : ClusterCondition.values()) {
+      metrics.labelled(
+          "e2d_condition",
+          "The cluster's condition, 1 for the current one",
+          "condition",
+          each.name(),
+          flag(judgement.condition() == each));
+    }
+    metrics.gauge(
+        "e2d_data_at_risk",
+        "Whether the data is less safe than the configuration intends",
+        flag(judgement.risk().exceedsPlan()));
+    judgement
+        .rpoSeconds()
+        .ifPresent(age ->
+            metrics.gauge(
+                "e2d_backup_rpo_seconds",
+                "Age of the oldest write that is not backed up",
+                (double) age));
   }
 
   private static void companion(MetricsText metrics, CompanionView part) {
@@ -225,12 +247,10 @@ final class Metrics {
           "The size of the database file at which etcd accepts no more writes",
           (double) space.quota());
     }
-    seconds(space.fullTime())
-        .ifPresent(time ->
-            metrics.gauge(
-                "e2d_etcd_db_full_time_seconds",
-                "When the quota will be reached at the recent growth rate",
-                time));
+    metrics.time(
+        "e2d_etcd_db_full_time_seconds",
+        "When the quota will be reached at the recent growth rate",
+        space.fullTime());
   }
 
   private static void certificates(MetricsText metrics, List<CertificateView> all) {
@@ -241,14 +261,12 @@ final class Metrics {
           "certificate",
           certificate.use(),
           flag(!certificate.problem().isEmpty()));
-      seconds(certificate.notAfter())
-          .ifPresent(end ->
-              metrics.labelled(
-                  "e2d_certificate_expiry_time_seconds",
-                  "When a certificate expires",
-                  "certificate",
-                  certificate.use(),
-                  end));
+      metrics.time(
+          "e2d_certificate_expiry_time_seconds",
+          "When a certificate expires",
+          certificate.notAfter(),
+          "certificate",
+          certificate.use());
     }
   }
 
@@ -259,13 +277,11 @@ final class Metrics {
         "Whether a client's certificate needs attention",
         flag(!client.problem().isEmpty()),
         labels);
-    seconds(client.notAfter())
-        .ifPresent(end ->
-            metrics.labelled(
-                "e2d_client_certificate_expiry_time_seconds",
-                "When a client's certificate expires",
-                end,
-                labels));
+    metrics.time(
+        "e2d_client_certificate_expiry_time_seconds",
+        "When a client's certificate expires",
+        client.notAfter(),
+        labels);
   }
 
   private static void health(MetricsText metrics, HealthChecksView health) {
@@ -286,12 +302,10 @@ final class Metrics {
           "e2d_last_decision_round",
           "The round of the last decision that changed anything",
           (double) decision.round());
-      seconds(decision.time())
-          .ifPresent(time ->
-              metrics.gauge(
-                  "e2d_last_decision_time_seconds",
-                  "When the last decision was made that changed anything",
-                  time));
+      metrics.time(
+          "e2d_last_decision_time_seconds",
+          "When the last decision was made that changed anything",
+          decision.time());
     }
   }
 
@@ -299,7 +313,7 @@ final class Metrics {
     metrics.gauge(
         "e2d_backup_failing",
         "Whether the last backup attempt failed",
-        flag(!state.problem().isEmpty()));
+        flag(state.cause().isPresent()));
     metrics.gauge(
         "e2d_backup_changes_overdue",
         "Whether incremental backups are overdue",
@@ -312,22 +326,16 @@ final class Metrics {
   }
 
   private static void backupTimes(MetricsText metrics, Snapshots.State state) {
-    seconds(state.nextTime())
-        .ifPresent(time ->
-            metrics.gauge(
-                "e2d_backup_next_time_seconds", "When the next backup is due here", time));
-    seconds(state.provenTime())
-        .ifPresent(time ->
-            metrics.gauge(
-                "e2d_backup_verified_time_seconds",
-                "When the newest verified backup was taken",
-                time));
-    seconds(state.currentTime())
-        .ifPresent(time ->
-            metrics.gauge(
-                "e2d_backup_current_time_seconds",
-                "The last time at which a verified backup was known to be complete",
-                time));
+    metrics.time(
+        "e2d_backup_next_time_seconds", "When the next backup is due here", state.nextTime());
+    metrics.time(
+        "e2d_backup_verified_time_seconds",
+        "When the newest verified backup was taken",
+        state.provenTime());
+    metrics.time(
+        "e2d_backup_current_time_seconds",
+        "The last time at which a verified backup was known to be complete",
+        state.currentTime());
     if (state.newest() != null) {
       newest(metrics, state.newest());
     }
@@ -340,25 +348,11 @@ final class Metrics {
         "e2d_backup_size_bytes",
         "The stored size of the newest backup",
         (double) newest.storedSize());
-    seconds(newest.time())
-        .ifPresent(time ->
-            metrics.gauge("e2d_backup_time_seconds", "When the newest backup was taken", time));
-    seconds(newest.drilled())
-        .ifPresent(time ->
-            metrics.gauge(
-                "e2d_backup_drilled_time_seconds",
-                "Time of the newest backup's last restore test",
-                time));
-  }
-
-  static Optional<Double> seconds(String time) {
-    try {
-      return time.isEmpty()
-          ? Optional.empty()
-          : Optional.of(Instant.parse(time).toEpochMilli() / 1000.0);
-    } catch (DateTimeParseException e) {
-      return Optional.empty();
-    }
+    metrics.time("e2d_backup_time_seconds", "When the newest backup was taken", newest.time());
+    metrics.time(
+        "e2d_backup_drilled_time_seconds",
+        "Time of the newest backup's last restore test",
+        newest.drilled());
   }
 
   private static double flag(boolean value) {

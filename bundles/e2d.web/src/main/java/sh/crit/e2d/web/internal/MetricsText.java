@@ -5,6 +5,7 @@ import io.prometheus.metrics.model.snapshots.InfoSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +19,16 @@ final class MetricsText {
 
   void gauge(String name, String help, double value) {
     point(name, help, Labels.EMPTY, value);
+  }
+
+  /**
+   * Adds a gauge for an ISO-8601 time, unless that is empty. Labels are alternating names and
+   * values.
+   */
+  void time(String name, String help, String time, String... labels) {
+    if (!time.isEmpty()) {
+      labelled(name, help, Instant.parse(time).toEpochMilli() / 1000.0, labels);
+    }
   }
 
   /** Adds a gauge that is 1 if the value is present, and 0 otherwise. */

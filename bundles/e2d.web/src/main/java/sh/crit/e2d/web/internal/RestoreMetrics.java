@@ -53,18 +53,14 @@ final class RestoreMetrics {
           "How long a restore would take, scaled from the last restore test",
           stored.restoreMillis() / 1000.0);
     }
-    Metrics.seconds(stored.fromTime())
-        .ifPresent(time ->
-            metrics.gauge(
-                "e2d_restorable_from_time_seconds",
-                "Start of the point-in-time recovery window",
-                time));
-    Metrics.seconds(stored.toTime())
-        .ifPresent(time ->
-            metrics.gauge(
-                "e2d_restorable_to_time_seconds",
-                "End of the point-in-time recovery window",
-                time));
+    metrics.time(
+        "e2d_restorable_from_time_seconds",
+        "Start of the point-in-time recovery window",
+        stored.fromTime());
+    metrics.time(
+        "e2d_restorable_to_time_seconds",
+        "End of the point-in-time recovery window",
+        stored.toTime());
   }
 
   private static void traffic(MetricsText metrics, BackupOutlook.Traffic day) {

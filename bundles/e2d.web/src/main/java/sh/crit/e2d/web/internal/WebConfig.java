@@ -40,12 +40,6 @@ public @interface WebConfig {
   @AttributeDefinition(description = "PEM file of its key")
   String key() default "";
 
-  @AttributeDefinition(description = "The backup interval; 0 disables scheduled backups")
-  long backupIntervalMillis() default 0;
-
-  @AttributeDefinition(description = "Whether snapshot.interval is auto")
-  boolean backupIntervalAuto() default false;
-
   @AttributeDefinition(
       description = "The URL that alerts are posted to",
       type = AttributeType.PASSWORD)

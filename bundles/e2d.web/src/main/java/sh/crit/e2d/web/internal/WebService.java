@@ -70,8 +70,6 @@ final class WebService implements Monitoring, AutoCloseable {
             new Monitor.Setup(
                 version,
                 files,
-                Duration.ofMillis(config.backupIntervalMillis()),
-                config.backupIntervalAuto(),
                 receivers(config),
                 Duration.ofMillis(config.alertAfterMillis()),
                 config.alertMassDeletions()),
@@ -128,8 +126,7 @@ final class WebService implements Monitoring, AutoCloseable {
   List<Notice> notices() {
     return Notice.concat(
         WarningCode.MONITORING.all(servers().flatMap(server -> server.problem().stream()).toList()),
-        WarningCode.MONITORING.all(monitor.warnings()),
-        WarningCode.BACKUP_FAILED.all(monitor.leaderBackupWarning()));
+        WarningCode.MONITORING.all(monitor.warnings()));
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -52,6 +53,11 @@ import sh.crit.e2d.web.internal.monitor.Sources;
 public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   public final AtomicInteger healthAsked = new AtomicInteger();
   public final AtomicInteger statusAsked = new AtomicInteger();
+
+  /** A test takes the permit to hold up the status. */
+  final Semaphore sampling = new Semaphore(1);
+
+  volatile List<PastOperationView> operations = List.of();
   public final FakeStore store = new FakeStore();
   final FakeUsage usage = new FakeUsage();
   public volatile List<MassDeletionView> deletions = List.of();
@@ -60,6 +66,7 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   public volatile List<HealthProblem> healthProblems = List.of();
   public volatile Measurements measurements = Measurements.NONE;
   private volatile List<RestoreView> restores = List.of();
+  public volatile List<NodeStatusView.Report> reports = List.of();
   public volatile int situation = 2;
   public volatile boolean backups = true;
   public volatile boolean healthy = true;
@@ -98,7 +105,9 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
             "2025-12-31T00:00:00Z",
             "2026-01-02T00:00:00Z",
             2,
-            "");
+            "",
+            Optional.empty(),
+            Duration.ZERO);
   }
 
   @Override
@@ -214,6 +223,8 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
   @Override
   public NodeStatusView nodeStatus() {
     statusAsked.incrementAndGet();
+    sampling.acquireUninterruptibly();
+    sampling.release();
     return localStatus();
   }
 
@@ -248,8 +259,10 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
         restores,
         companion,
         WarningCode.OTHER.all(List.of(words)),
-        WarningCode.OTHER.all(List.of("not answering: " + words)),
-        NodeStatusView.BackupHealth.PENDING);
+        WarningCode.MEMBER_UNREACHABLE.all(List.of("not answering: " + words)),
+        NodeStatusView.BackupHealth.OK,
+        Optional.of(7L),
+        reports);
   }
 
   @Override
@@ -376,7 +389,10 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
 
   @Override
   public List<PastOperationView> pastOperations() {
-    return List.of(new PastOperationView(started, "remove " + words, words));
+    return Stream.concat(
+            operations.stream(),
+            Stream.of(new PastOperationView(started, "remove " + words, words)))
+        .toList();
   }
 
   @Override

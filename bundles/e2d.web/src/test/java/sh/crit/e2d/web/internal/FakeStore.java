@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
@@ -23,7 +24,8 @@ public final class FakeStore implements Snapshots {
   public final AtomicInteger listed = new AtomicInteger();
   public volatile List<BackupView> stored = List.of();
   public volatile String failure = "";
-  public volatile State state = new State("file:///b", null, "", "", "", "", "", 0, "");
+  public volatile State state =
+      new State("file:///b", null, "", "", "", "", "", 0, "", Optional.empty(), Duration.ZERO);
 
   /** A verified backup of the cluster c1. */
   public static BackupView backup(
@@ -124,6 +126,9 @@ public final class FakeStore implements Snapshots {
   public List<RestoreView> unpacking() {
     return List.of();
   }
+
+  @Override
+  public void noteBackup(String id) {}
 
   @Override
   public void storeChanges() {}

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.interactions.Actions;
+import sh.crit.e2d.internal.health.Cause;
+import sh.crit.e2d.internal.operation.PastOperationView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.testkit.browser.Chromium;
@@ -45,8 +47,7 @@ class StatusPageTest {
 
   @TempDir Path dir;
   private final FakeSources sources = new FakeSources(MARKUP);
-  private final Map<String, Object> config =
-      Map.of("port", FreePorts.next(), "backupIntervalMillis", 300_000L);
+  private final Map<String, Object> config = Map.of("port", FreePorts.next());
   private WebService service;
 
   @BeforeAll
@@ -217,15 +218,38 @@ class StatusPageTest {
   }
 
   @Test
-  void writesThatAreStoredAsChangesAreNotCalledMissing() {
-    sources.store.stored = List.of(FakeStore.backup("b", Instant.now(), 5, "", ""));
+  void theRpoIsOnTopAndAFailingStoreQualifiesTheRestoreCommand() {
+    browser.awaitText("#assessment", "7 s: newer writes are not backed up yet");
+    assertFalse(browser.text("#restore-commands").contains("later writes"));
+
     sources.store.state =
-        new Snapshots.State("file:///b", null, "", "", "up to revision 9", "", "", 0, "");
+        new Snapshots.State(
+            "file:///b",
+            null,
+            "gone",
+            "",
+            "",
+            "",
+            "",
+            1,
+            "",
+            Optional.of(Cause.BACKUP_FAILING),
+            Duration.ZERO);
+    browser.awaitText("#restore-commands", "may hold later writes");
+  }
 
-    browser.awaitText("#backups", "Later writes are stored as changes");
+  @Test
+  void aMassDeletionIsOnTopUntilItsUndeleteReplacesTheCommand() {
+    sources.deleteNamespace("shop");
+    browser.awaitText("#deletions code", "e2d undelete --namespace shop");
+    assertTrue(browser.element("#deletions").getRect().y < browser.element("#members").getRect().y);
 
-    sources.store.state = new Snapshots.State("file:///b", null, "", "", "", "", "", 0, "");
-    browser.awaitText("#backups", "Later writes are not in a full backup yet");
+    sources.operations =
+        List.of(
+            new PastOperationView(
+                Instant.now().toString(), "undelete «--namespace=shop --at=5»", "done"));
+    browser.awaitText("#deletions", "Undeleted at");
+    assertFalse(browser.text("#deletions").contains("e2d undelete"));
   }
 
   @Test
@@ -311,7 +335,16 @@ class StatusPageTest {
     service.close();
     browser.awaitText("#offline", "This node does not answer");
 
-    service = WebConfigs.start(config, dir, new FakeSources("n2"), Optional.empty());
+    assertEquals(
+        true,
+        browser.driver.executeScript(
+            "scrollTo(0, 2000); return document.getElementById('offline').getBoundingClientRect().top >= 0"));
+
+    FakeSources restarted = new FakeSources("n2");
+    restarted.sampling.acquireUninterruptibly();
+    service = WebConfigs.start(config, dir, restarted, Optional.empty());
+    browser.awaitText("#offline", "it may be starting");
+    restarted.sampling.release();
 
     browser.awaitText("#sentence", "n2 is unreachable");
     assertEquals("", browser.text("#offline"));

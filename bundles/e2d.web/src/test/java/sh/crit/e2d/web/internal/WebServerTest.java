@@ -53,8 +53,7 @@ class WebServerTest {
     monitor =
         new Monitor(
             sources,
-            new Monitor.Setup(
-                "1.2.3", new NodeFiles(dir), Duration.ZERO, false, List.of(), Duration.ZERO, false),
+            new Monitor.Setup("1.2.3", new NodeFiles(dir), List.of(), Duration.ZERO, false),
             InstantSource.system(),
             System::nanoTime);
     monitor.start();
@@ -105,7 +104,7 @@ class WebServerTest {
     assertEquals(
         "{\"healthy\":true,\"checks\":[{\"name\":\"quorum\",\"passed\":true,\"detail\":\"it"
             + " is\"}],\"sickness\":\"\","
-            + "\"assessment\":{\"condition\":\"\",\"writes\":\"\",\"data\":\"\",\"action\":\"\"},"
+            + "\"assessment\":{\"condition\":\"\",\"writes\":\"\",\"data\":\"\",\"action\":\"\",\"cause\":\"\",\"problem\":\"\",\"rpo\":\"\"},"
             + "\"pending\":[]}\n",
         get("/health").body());
 

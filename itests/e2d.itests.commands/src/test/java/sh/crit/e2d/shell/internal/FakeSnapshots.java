@@ -111,7 +111,18 @@ public final class FakeSnapshots implements Snapshots {
   public volatile List<String> progress = List.of();
   public volatile List<BackupView> backups = List.of(SEALED, OLD);
   public volatile State state =
-      new State("s3://bucket/etcd", SEALED, "", "2026-01-02T03:09:05Z", "", "", "", 0, "");
+      new State(
+          "s3://bucket/etcd",
+          SEALED,
+          "",
+          "2026-01-02T03:09:05Z",
+          "",
+          "",
+          "",
+          0,
+          "",
+          Optional.empty(),
+          Duration.ZERO);
   public volatile E2dException refusal;
 
   @Override
@@ -225,6 +236,9 @@ public final class FakeSnapshots implements Snapshots {
   public BackupOutlook outlook(Duration age, Duration patience) {
     return BackupOutlook.UNKNOWN;
   }
+
+  @Override
+  public void noteBackup(String id) {}
 
   @Override
   public void storeChanges() {}

@@ -98,7 +98,9 @@ public final class SampleViews {
         Optional.empty(),
         List.of(),
         WarningCode.OTHER.all(List.of(warning)),
-        NodeStatusView.BackupHealth.OK);
+        NodeStatusView.BackupHealth.OK,
+        Optional.empty(),
+        List.of());
   }
 
   public static NodeStatusView waiting() {
@@ -130,7 +132,9 @@ public final class SampleViews {
         Optional.empty(),
         WarningCode.OTHER.all(List.of("2 more nodes with the cluster token of this one")),
         List.of(),
-        NodeStatusView.BackupHealth.PENDING);
+        NodeStatusView.BackupHealth.PENDING,
+        Optional.empty(),
+        List.of());
   }
 
   /** The result of discovery, or a problem instead. */
@@ -241,7 +245,7 @@ public final class SampleViews {
             new HealthChecksView.Check("etcd", true, "answers in 3 ms"),
             new HealthChecksView.Check("quorum", healthy, healthy ? "3 of 3" : "1 of 3")),
         "",
-        Assessment.NONE,
+        new Assessment(healthy ? "Healthy" : "Unavailable", "", "", "", "", "", ""),
         List.of());
   }
 }

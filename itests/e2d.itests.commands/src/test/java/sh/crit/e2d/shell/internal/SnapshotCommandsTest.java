@@ -7,7 +7,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -253,7 +255,18 @@ class SnapshotCommandsTest {
   void problemIsAFailure() throws IOException {
     assertEquals(0, command("snapshot", "status").exitCode());
     snapshots.state =
-        new Snapshots.State("s3://bucket/etcd", null, "access is denied", "", "", "", "", 0, "");
+        new Snapshots.State(
+            "s3://bucket/etcd",
+            null,
+            "access is denied",
+            "",
+            "",
+            "",
+            "",
+            0,
+            "",
+            Optional.empty(),
+            Duration.ZERO);
     for (Client.Reply reply : List.of(command("snapshot", "status"), line("snapshot status"))) {
       assertEquals(1, reply.exitCode());
       assertTrue(reply.out().startsWith("problem        access is denied\n"), reply.out());

@@ -53,6 +53,15 @@ public final class RealS3 implements AutoCloseable {
     port = Integer.parseInt(line.substring("port ".length()));
   }
 
+  /** Freezes the server, whose connections then stay open without an answer, or lets it go on. */
+  public void freeze(boolean frozen) throws IOException {
+    new ProcessBuilder(
+            "sh", "-c", "kill -s %s %d".formatted(frozen ? "STOP" : "CONT", process.pid()))
+        .start()
+        .onExit()
+        .join();
+  }
+
   public int port() {
     return port;
   }

@@ -59,7 +59,7 @@ public final class ConfigAdminProperties {
     putGossip(from.get(Keys.LISTEN_GOSSIP));
     putWeb(from.get(Keys.LISTEN_WEB));
     put(Pid.SNAPSHOT, "intervalAuto", from.get(Keys.SNAPSHOT_INTERVAL).auto());
-    put(Pid.WEB, "backupIntervalAuto", from.get(Keys.SNAPSHOT_INTERVAL).auto());
+
     put(Pid.CORE, "sizeUndecided", from.undecided().contains(Keys.CLUSTER_SIZE));
     put(Pid.SNAPSHOT, "encryptionUndecided", from.undecided().contains(Keys.SNAPSHOT_ENCRYPTION));
     Timers timers = from.timers();

@@ -76,6 +76,7 @@ final class ActiveConfiguration {
   private List<ConfigurationProblem> problems = List.of();
   private volatile List<String> ofFile = List.of();
   private volatile Optional<String> unsaved = Optional.empty();
+  private volatile boolean storeUnsaved;
   private volatile Optional<TakenBack> takenBack = Optional.empty();
 
   private volatile Optional<byte[]> acceptedFile = Optional.empty();
@@ -155,6 +156,13 @@ final class ActiveConfiguration {
             .filter(last -> System.nanoTime() - last.nanos() < SHOWN_FOR_NANOS)
             .map(TakenBack::line)
             .stream());
+  }
+
+  /** Returns a warning if the store is only set in Config Admin. Any thread may call this. */
+  Optional<String> storeNotice() {
+    return Optional.of(
+            "a restore would look in the store that the configuration file specifies, and not where the backups go")
+        .filter(any -> storeUnsaved);
   }
 
   Set<String> discoveryTypes() {
@@ -455,6 +463,7 @@ final class ActiveConfiguration {
     Optional<String> warning = now.warning(change -> declared.get().isSecret(change));
     warning.filter(any -> !warning.equals(unsaved)).ifPresent(line -> LOG.warn("{}", line));
     unsaved = warning;
+    storeUnsaved = now.changesStore();
   }
 
   /**

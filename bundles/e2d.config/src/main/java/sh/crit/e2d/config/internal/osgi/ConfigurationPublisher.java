@@ -281,6 +281,7 @@ public final class ConfigurationPublisher
     return Notice.concat(
         ofFile,
         WarningCode.CONFIG_UNSAVED.all(active.directNotices().toList()),
+        WarningCode.STORE_UNSAVED.all(active.storeNotice()),
         WarningCode.CERTIFICATE.all(follower.warnings()));
   }
 

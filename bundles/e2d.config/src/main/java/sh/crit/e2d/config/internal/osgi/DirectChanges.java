@@ -82,6 +82,13 @@ record DirectChanges(List<SettingChange> all) {
         .filter(any -> !isEmpty());
   }
 
+  /** Whether the backups go to a store that the file does not specify. */
+  boolean changesStore() {
+    return all.stream()
+        .map(SettingChange::name)
+        .anyMatch(List.of("snapshot.file", "snapshot.s3.endpoint")::contains);
+  }
+
   /** The names of the keys. */
   @Override
   public String toString() {

@@ -35,6 +35,7 @@ import sh.crit.e2d.config.ConfigurationFile;
 import sh.crit.e2d.config.ConfigurationSource;
 import sh.crit.e2d.config.internal.command.ConfigCommand;
 import sh.crit.e2d.internal.node.EffectiveConfiguration;
+import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.TextLayout;
 
@@ -246,7 +247,9 @@ class SettingsOSGiTest extends PublisherFixture {
     publish();
 
     assertEquals("s3://b/other", property(SNAPSHOT, "url"));
-    assertEquals(1, publisher.warnings().size());
+    assertEquals(
+        List.of("config-unsaved", "store-unsaved"),
+        publisher.notices().stream().map(Notice::code).toList());
     run("set snapshot.file s3://b/former");
     assertEquals("s3://b/former", property(SNAPSHOT, "url"));
     assertEquals(List.of(), publisher.warnings());

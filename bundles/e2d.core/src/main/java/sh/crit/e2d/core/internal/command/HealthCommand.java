@@ -9,11 +9,11 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.core.internal.osgi.NodeHealthView;
 import sh.crit.e2d.core.internal.osgi.Nodes;
+import sh.crit.e2d.internal.health.ClusterCondition;
 import sh.crit.e2d.internal.node.ClusterManager;
 import sh.crit.e2d.internal.node.CompanionView;
 import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeService;
-import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
 import sh.crit.e2d.spi.command.CommandResult;
@@ -68,8 +68,8 @@ public final class HealthCommand implements Command {
 
   public static String text(HealthChecksView health, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
-    page.line(
-        tone(health.healthy(), health.sickness()), verdict(health.healthy(), health.sickness()));
+    NodeHealthView node = NodeHealthView.of("", health);
+    page.line(tone(node), verdict(node));
     StatusText.assessment(page, health.assessment());
     TextTable table = new TextTable(List.of("CHECK", "RESULT", "DETAIL"));
     for (HealthChecksView.Check check : health.checks()) {
@@ -86,8 +86,10 @@ public final class HealthCommand implements Command {
     TextBuilder page = new TextBuilder(screen);
     TextTable table = new TextTable(List.of("NODE", "CHECK", "RESULT", "DETAIL"));
     for (NodeHealthView node : nodes) {
-      page.line(tone(node.healthy(), node.sickness()), node.node() + " " + verdict(node));
-      if (nodes.size() == 1 || !node.assessment().condition().equals(Triage.HEALTHY)) {
+      page.line(
+          tone(node),
+          node.node() + " " + (node.problem().isEmpty() ? "is " + verdict(node) : node.problem()));
+      if (nodes.size() == 1 || ClusterCondition.of(node.assessment()) != ClusterCondition.HEALTHY) {
         StatusText.assessment(page, node.assessment());
       }
       for (HealthChecksView.Check check : node.checks()) {
@@ -98,25 +100,24 @@ public final class HealthCommand implements Command {
     return silence ? page.text() : page.gap().table(table).text();
   }
 
+  /** The checks are about the node, so passing them does not make the cluster healthy. */
   private static String verdict(NodeHealthView node) {
-    if (!node.problem().isEmpty()) {
-      return node.problem();
+    if (!node.sickness().isEmpty()) {
+      return (node.healthy() ? "impaired: " : "unhealthy: ") + node.sickness();
+    } else if (node.healthy()
+        != (ClusterCondition.of(node.assessment()) == ClusterCondition.HEALTHY)) {
+      return node.healthy() ? "passing its checks" : "failing a check";
     }
-    return "is " + verdict(node.healthy(), node.sickness());
+    return node.healthy() ? "healthy" : "unhealthy";
   }
 
-  private static String verdict(boolean passed, String impairment) {
-    if (impairment.isEmpty()) {
-      return passed ? "healthy" : "unhealthy";
-    }
-    return (passed ? "impaired: " : "unhealthy: ") + impairment;
-  }
-
-  private static TextStyle tone(boolean passed, String impairment) {
-    if (!passed) {
+  private static TextStyle tone(NodeHealthView node) {
+    if (!node.healthy()) {
       return TextStyle.BAD;
     }
-    return impairment.isEmpty() ? TextStyle.GOOD : TextStyle.WARN;
+    return ClusterCondition.of(node.assessment()) == ClusterCondition.HEALTHY
+        ? TextStyle.GOOD
+        : TextStyle.WARN;
   }
 
   private static TextStyle tone(HealthChecksView.Check check) {

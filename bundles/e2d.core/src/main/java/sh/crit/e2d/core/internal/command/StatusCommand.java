@@ -3,7 +3,6 @@ package sh.crit.e2d.core.internal.command;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Function;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
@@ -12,7 +11,6 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.snapshot.BackupOutlook;
-import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.Command;
@@ -42,14 +40,7 @@ public final class StatusCommand implements Command {
   public CommandResult<?> run(Call call) {
     return new CommandResult<>(
         nodeService.nodeStatus(),
-        (view, screen) ->
-            StatusText.of(
-                view,
-                newest(BackupView::clusterId),
-                newest(BackupView::problem),
-                this::storedUntil,
-                this::isBundled,
-                screen),
+        (view, screen) -> StatusText.of(view, this::storedUntil, this::isBundled, screen),
         view -> view.state() == NodeStatus.RUNNING && view.alarms().isEmpty());
   }
 
@@ -59,10 +50,6 @@ public final class StatusCommand implements Command {
     } catch (E2dException e) {
       return false;
     }
-  }
-
-  private String newest(Function<BackupView, String> field) {
-    return snapshots.map(each -> each.state().newest()).map(field).orElse("");
   }
 
   /**

@@ -3,6 +3,7 @@ package sh.crit.e2d.core.internal.command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -10,15 +11,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.common.text.HumanText;
-import sh.crit.e2d.common.waiting.WaitingState;
-import sh.crit.e2d.internal.cluster.HealthProblem;
+import sh.crit.e2d.internal.health.ClusterCondition;
+import sh.crit.e2d.internal.health.Judgement;
+import sh.crit.e2d.internal.health.Problem;
+import sh.crit.e2d.internal.health.Triage;
 import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.CompanionView;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.NodeStatusView.SnapshotView;
 import sh.crit.e2d.internal.notice.Notice;
-import sh.crit.e2d.internal.notice.Triage;
-import sh.crit.e2d.internal.snapshot.BackupProblems;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.spi.command.TextBuilder;
 import sh.crit.e2d.spi.command.TextLayout;
@@ -37,40 +38,43 @@ public final class StatusText {
   /**
    * Formats the whole status, including the time of the last backed-up change if it is known.
    *
-   * @param backupCluster the ID of the cluster that made the last backup; empty if unknown
-   * @param backupProblem what is wrong with that backup; empty if nothing is
    * @param bundled tests whether e2d ships with a given minor version of etcd, such as 3.6
    */
   public static String of(
       NodeStatusView view,
-      String backupCluster,
-      String backupProblem,
       Supplier<String> storedUntil,
       Predicate<String> bundled,
       TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
-    Assessment assessment = Triage.assess(view);
+    Judgement judgement = Triage.judge(view);
+    Assessment assessment = judgement.assessment();
     assessment(page, assessment);
     page.gap();
-    view.ailments().stream().findFirst().ifPresent(first -> problem(page, view, first));
+
     page.field("node", TextStyle.STRONG, view.node());
     page.field("state", tone(view), state(view, assessment));
     view.restores().forEach(each -> page.field("restore", TextStyle.STRONG, restore(each)));
     page.list(
-        "other problems",
+        "unhealthy",
         TextStyle.WARN,
-        view.ailments().stream()
-            .skip(1)
-            .map(each -> each.summary() + "; " + each.remedy())
-            .toList());
+        view.ailments().stream().map(each -> each.summary() + "; " + each.remedy()).toList());
+
     page.list("waiting for", TextStyle.WARN, lines(view.codedWaits()));
     page.list("warnings", TextStyle.WARN, lines(view.codedWarnings()));
+    page.list(
+        "other nodes",
+        TextStyle.WARN,
+        view.reports().stream()
+            .filter(each -> !each.node().equals(view.node()))
+            .map(each -> each.node() + " reports " + each.cause() + "; see e2d status there")
+            .sorted()
+            .toList());
     page.field("cluster", cluster(view));
     view.standby().ifPresent(part -> page.field("role", part.summary()));
     view.companion()
         .ifPresentOrElse(part -> companion(page, view, part), () -> own(page, view, bundled));
     page.field("certificates", certificates(view, screen));
-    stored(page, view, backupCluster, backupProblem, storedUntil, screen);
+    stored(page, view, judgement, storedUntil, screen);
     if (!view.members().isEmpty()) {
       page.gap().table(MembersCommand.table(view.members()));
     }
@@ -80,14 +84,16 @@ public final class StatusText {
   /** Prints the first lines of both {@code e2d status} and {@code e2d health}. */
   static void assessment(TextBuilder page, Assessment assessment) {
     TextStyle tone =
-        switch (assessment.condition()) {
-          case Triage.HEALTHY -> TextStyle.GOOD;
-          case Triage.DEGRADED, Triage.READ_ONLY -> TextStyle.WARN;
-          default -> TextStyle.BAD;
+        switch (ClusterCondition.of(assessment)) {
+          case HEALTHY -> TextStyle.GOOD;
+          case DEGRADED, READ_ONLY -> TextStyle.WARN;
+          case POSSIBLY_UNAVAILABLE, UNAVAILABLE -> TextStyle.BAD;
         };
     page.field("condition", tone, assessment.condition());
+    page.field("cause", assessment.problem());
     page.field("writes", assessment.writes());
     page.field("data", assessment.data());
+    page.field("RPO", assessment.rpo());
     page.field("action", assessment.action());
   }
 
@@ -98,38 +104,24 @@ public final class StatusText {
   private static void stored(
       TextBuilder page,
       NodeStatusView view,
-      String backupCluster,
-      String backupProblem,
+      Judgement judgement,
       Supplier<String> storedUntil,
       TextLayout screen) {
     if (view.backups() == NodeStatusView.BackupHealth.NOT_CONFIGURED) {
       page.field("last backup", TextStyle.WARN, "none: no backups are configured");
       return;
     }
-    boolean diverged = view.warnings().stream().anyMatch(BackupProblems::isDiverged);
-    String whose = diverged ? ", of the other history" : "";
-    page.field(
-        "last backup",
-        view.lastSnapshot().map(b -> backup(b, screen) + whose).orElse("none known"));
-    String safe = "backed up";
-    if (diverged) {
+    page.field("last backup", view.lastSnapshot().map(b -> backup(b, screen)).orElse("none known"));
+    Optional<Problem> doubt =
+        judgement.problems().stream().filter(each -> each.cause().discreditsBackups()).findFirst();
+    if (doubt.isPresent()) {
+      page.field("backed up", TextStyle.BAD, "nothing for certain: " + doubt.get().summary());
+    } else if (view.lastSnapshot().isPresent()) {
       page.field(
-          safe,
-          TextStyle.BAD,
-          "nothing for an automatic restore, which does not use diverged backups");
-    } else if (!backupProblem.isEmpty()) {
-      page.field(safe, TextStyle.BAD, "nothing for certain: " + backupProblem);
-    } else if (Triage.isStoreUnsaved(view)) {
-      page.field(
-          safe,
-          TextStyle.BAD,
-          "nothing for certain: a restore would look in the store that the configuration file specifies");
-    } else if (backupCluster.isEmpty()
-        || view.clusterId().isEmpty()
-        || backupCluster.equals(view.clusterId())) {
-      view.lastSnapshot().ifPresent(b -> page.field(safe, safe(b, storedUntil, screen)));
-    } else {
-      page.field(safe, "not known yet, because that backup is of another cluster");
+          "backed up",
+          view.backups() == NodeStatusView.BackupHealth.PENDING
+              ? "nothing yet, because that backup is of another cluster"
+              : safe(view.lastSnapshot().get(), storedUntil, screen));
     }
   }
 
@@ -147,19 +139,6 @@ public final class StatusText {
     page.field(
         "recorder",
         part.records() ? "this node" : part.standsBy() ? part.recorder() : "none known");
-  }
-
-  /**
-   * Prints the most urgent health problem and its remedy. If the node sees no quorum, the line says
-   * that first.
-   */
-  private static void problem(TextBuilder page, NodeStatusView view, HealthProblem first) {
-    boolean quorum = !view.members().isEmpty();
-    TextStyle tone = quorum && !first.cause().impairs() ? TextStyle.WARN : TextStyle.BAD;
-    boolean unknown = view.has(WaitingState.UNANSWERED.code());
-    page.field(
-        "problem", tone, (quorum || unknown ? "" : "this node sees no quorum; ") + first.summary());
-    page.field("remedy", first.remedy());
   }
 
   private static String present(NodeStatusView view) {

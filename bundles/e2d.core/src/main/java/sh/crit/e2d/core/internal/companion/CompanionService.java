@@ -28,6 +28,7 @@ import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.health.Triage;
 import sh.crit.e2d.internal.node.CompanionView;
 import sh.crit.e2d.internal.node.DiscoveryView;
 import sh.crit.e2d.internal.node.ExplanationView;
@@ -37,7 +38,6 @@ import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.PlanView;
 import sh.crit.e2d.internal.node.SpaceView;
 import sh.crit.e2d.internal.notice.Notice;
-import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.operation.Operation;
@@ -99,13 +99,15 @@ public final class CompanionService implements NodeService {
         new ClusterTracker(
             setup.client(), setup.endpoints(), setup.files().companionMembers(), setup.clock());
     memberReport = new MemberReport(setup.client(), stragglers, setup.nanos());
-    backups = new BackupReport(() -> true, setup.snapshots());
+    backups = new BackupReport(() -> true, setup.snapshots(), setup.nanos(), setup.clock());
     confirmations = new Confirmations(setup.clock());
   }
 
   /** Polls the cluster, which takes some seconds if a member is unreachable. */
   public synchronized void poll() {
+    long asked = setup.nanos().getAsLong();
     ClusterView view = tracker.poll();
+    view.current().ifPresent(all -> backups.saw(all, List.of(), asked));
     List<MemberView> members =
         view.current()
             .map(all -> memberReport.of(all, any -> Optional.empty()))
@@ -143,36 +145,39 @@ public final class CompanionService implements NodeService {
     Round last = round;
     ClusterView view = last.view();
     List<Notice> warnings = warnings(last);
-    return new NodeStatusView(
-        setup.name(),
-        view.state(),
-        view.reason(),
-        clusterId(view),
-        view.last().map(all -> (int) all.voters()).orElse(0),
-        last.members(),
-        view.leader(),
-        view.own().map(MemberStatus::version).orElse(""),
-        0,
-        false,
-        view.peerUrl(),
-        view.source(),
-        "",
-        false,
-        List.of(setup.name()),
-        List.of(),
-        backups.newest(),
-        last.certificates(),
-        List.of(),
-        Notice.messages(warnings),
-        Notice.messages(view.alarms()),
-        Optional.empty(),
-        last.healthProblems(),
-        restores(),
-        Optional.of(
-            setup.snapshots().get().map(Snapshots::recorder).orElse(CompanionView.NO_RECORDER)),
-        view.waits(),
-        warnings,
-        backups.of(clusterId(view)));
+    return backups.addTo(
+        new NodeStatusView(
+            setup.name(),
+            view.state(),
+            view.reason(),
+            clusterId(view),
+            view.last().map(all -> (int) all.voters()).orElse(0),
+            last.members(),
+            view.leader(),
+            view.own().map(MemberStatus::version).orElse(""),
+            0,
+            false,
+            view.peerUrl(),
+            view.source(),
+            "",
+            false,
+            List.of(setup.name()),
+            List.of(),
+            backups.newest(),
+            last.certificates(),
+            List.of(),
+            Notice.messages(warnings),
+            Notice.messages(view.alarms()),
+            Optional.empty(),
+            last.healthProblems(),
+            restores(),
+            Optional.of(
+                setup.snapshots().get().map(Snapshots::recorder).orElse(CompanionView.NO_RECORDER)),
+            view.waits(),
+            warnings,
+            NodeStatusView.BackupHealth.PENDING,
+            Optional.empty(),
+            List.of()));
   }
 
   /**
@@ -238,12 +243,12 @@ public final class CompanionService implements NodeService {
     checks.add(HealthReport.loops());
     checks.add(HealthReport.healthProblems(status));
     HealthReport.certificates(status.certificates()).ifPresent(checks::add);
-    backups.health().ifPresent(checks::add);
+    backups.health(status).ifPresent(checks::add);
     return new HealthChecksView(
         checks.stream().allMatch(HealthChecksView.Check::passed),
         checks,
         "",
-        Triage.assess(status),
+        Triage.judge(status).assessment(),
         List.of());
   }
 

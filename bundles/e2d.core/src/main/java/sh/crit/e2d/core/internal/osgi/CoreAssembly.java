@@ -28,6 +28,7 @@ import sh.crit.e2d.core.internal.operation.restart.PodSetReader;
 import sh.crit.e2d.core.internal.restore.StoreBackup;
 import sh.crit.e2d.core.internal.restore.StoreRestorer;
 import sh.crit.e2d.core.internal.service.ClusterManagerService;
+import sh.crit.e2d.core.internal.service.SharedFacts;
 import sh.crit.e2d.core.internal.state.FileOwnerMemory;
 import sh.crit.e2d.core.internal.state.FileStateStore;
 import sh.crit.e2d.core.internal.state.LostFiles;
@@ -36,6 +37,7 @@ import sh.crit.e2d.core.internal.state.StateStore;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.crypto.NodeCertificates;
 import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions.Asker;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
@@ -61,6 +63,7 @@ final class CoreAssembly implements AutoCloseable {
   private final PodSetReader pods;
   private final OperationService operations;
   private final ClusterManagerService nodeService;
+  private Gossip.Subscription facts = () -> {};
   private volatile CoreConfig config;
 
   CoreAssembly(CoreServices services, CoreConfig config, List<Path> memory, Runnable end) {
@@ -140,6 +143,12 @@ final class CoreAssembly implements AutoCloseable {
   void start() {
     standby.start();
     engine.start();
+    facts =
+        services
+            .questions()
+            .answerInTurn(SharedFacts.TOPIC, Asker.ANYBODY, any -> nodeService.ownFacts());
+    scheduler.repeat(
+        "the exchange of facts", SharedFacts.INTERVAL, BRIEF, nodeService::gatherFacts);
     scheduler.repeat("the task watchdog", Duration.ofSeconds(15), BRIEF, Loop::interruptStuck);
     scheduler.repeat("the data file check", Duration.ofSeconds(5), BRIEF, this::checkFiles);
     scheduler.repeat(
@@ -245,6 +254,7 @@ final class CoreAssembly implements AutoCloseable {
   /** Stops all work; etcd keeps running. */
   @Override
   public void close() {
+    facts.close();
     operations.close();
     standby.close();
     engine.close();

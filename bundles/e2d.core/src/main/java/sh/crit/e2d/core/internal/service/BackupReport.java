@@ -1,86 +1,254 @@
 package sh.crit.e2d.core.internal.service;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.core.internal.service.SharedFacts.OfNode;
+import sh.crit.e2d.core.internal.service.SharedFacts.Received;
+import sh.crit.e2d.internal.cluster.ClusterReading;
+import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.internal.cluster.NodeStatus;
+import sh.crit.e2d.internal.health.Cause;
 import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.NodeStatusView.BackupHealth;
+import sh.crit.e2d.internal.node.NodeStatusView.Report;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
-/** Describes the state of the backups for status and health. */
+/**
+ * Combines what this node and the others know of the backups, for status and health. Thread-safe.
+ */
 public final class BackupReport {
+  /** The warning of a follower. It is not passed on to other nodes. */
+  private static final Notice LEADER_FAILS =
+      WarningCode.BACKUP_FAILED.of(
+          "the leader's node reports that backups are failing; run e2d status there");
+
+  /** How long a node that has started waits for a better bound than the newest backup's time. */
+  private static final Duration SETTLING = Duration.ofMinutes(1);
+
   private final BooleanSupplier configured;
   private final Supplier<Optional<Snapshots>> snapshots;
+  private final LongSupplier nanos;
+  private final InstantSource clock;
+  private volatile Map<String, Received> peers = Map.of();
+  private volatile boolean leaderFails;
+  private RpoTracker tracker = new RpoTracker();
+  private String cluster = "";
 
   /**
    * @param snapshots the backup service; empty while no OSGi bundle provides it
    */
-  public BackupReport(BooleanSupplier configured, Supplier<Optional<Snapshots>> snapshots) {
+  public BackupReport(
+      BooleanSupplier configured,
+      Supplier<Optional<Snapshots>> snapshots,
+      LongSupplier nanos,
+      InstantSource clock) {
+    this.clock = clock;
     this.configured = configured;
     this.snapshots = snapshots;
+    this.nanos = nanos;
+  }
+
+  /**
+   * Notes the revision that the cluster had at a time.
+   *
+   * @param members their answers from that time; if there are none, the reading is from that time
+   */
+  public synchronized void saw(ClusterReading reading, List<MemberView> members, long atNanos) {
+    String clusterId = HexId.format(reading.clusterId());
+    if (!clusterId.equals(cluster)) {
+      cluster = clusterId;
+      tracker = new RpoTracker();
+    }
+    long revision =
+        members.stream().mapToLong(MemberView::revision).max().orElse(reading.revision());
+    if (revision >= reading.revision()) {
+      tracker.saw(revision, atNanos);
+    }
+  }
+
+  /** Takes the other nodes' facts, and makes this node look for the leader's newest backup. */
+  void heard(Map<String, Received> facts, String leader) {
+    peers = facts;
+    Optional<OfNode> ofLeader = Optional.ofNullable(facts.get(leader)).map(Received::facts);
+    leaderFails = ofLeader.filter(its -> fails(its.causes())).isPresent();
+    ofLeader
+        .map(OfNode::backup)
+        .filter(id -> !id.isEmpty())
+        .ifPresent(id -> snapshots.get().ifPresent(service -> service.noteBackup(id)));
+  }
+
+  private static boolean fails(List<String> causes) {
+    return Cause.REPORTED.stream()
+        .filter(Cause::failsBackups)
+        .map(Cause::code)
+        .anyMatch(causes::contains);
+  }
+
+  List<Notice> notices() {
+    return leaderFails ? List.of(LEADER_FAILS) : List.of();
   }
 
   public Optional<NodeStatusView.SnapshotView> newest() {
-    return snapshots
-        .get()
-        .map(Snapshots::state)
+    return state()
         .map(Snapshots.State::newest)
         .map(b ->
             new NodeStatusView.SnapshotView(
                 b.revision(), b.time(), !b.verified().isEmpty(), changesAfter(b)));
   }
 
-  /** Returns the health of a cluster's backups. Pass an empty ID if the cluster is unknown. */
-  public BackupHealth of(String clusterId) {
-    if (!configured.getAsBoolean()) {
-      return BackupHealth.NOT_CONFIGURED;
-    }
-    return snapshots
-        .get()
-        .map(service -> of(clusterId, service.state()))
-        .orElse(BackupHealth.PENDING);
-  }
-
-  private static BackupHealth of(String clusterId, Snapshots.State state) {
-    if (!state.problem().isEmpty()) {
-      return state.problem().endsWith(BackupState.FIRST_BACKUP_AWAITED)
-          ? BackupHealth.PENDING
-          : BackupHealth.FAILING;
-    }
-    return Optional.ofNullable(state.newest())
-        .filter(backup -> clusterId.isEmpty() || backup.clusterId().equals(clusterId))
-        .map(backup -> backup.problem().isEmpty() ? BackupHealth.OK : BackupHealth.FAILING)
-        .orElse(BackupHealth.PENDING);
+  private Optional<Snapshots.State> state() {
+    return snapshots.get().map(Snapshots::state);
   }
 
   private long changesAfter(BackupView backup) {
-    return snapshots
-        .get()
-        .map(Snapshots::changesRevision)
-        .filter(revision -> revision > backup.revision())
-        .orElse(0L);
+    long own = snapshots.get().map(Snapshots::changesRevision).orElse(0L);
+    long reached =
+        peers.values().stream()
+            .map(Received::facts)
+            .filter(its -> its.backup().equals(backup.id()))
+            .mapToLong(OfNode::revision)
+            .reduce(own, Math::max);
+    return reached > backup.revision() ? reached : 0;
+  }
+
+  /** Returns what this node knows by itself, for the other nodes. */
+  OfNode ownFacts(NodeStatusView status) {
+    Optional<Snapshots.State> state = state();
+    Optional<BackupView> newest =
+        state
+            .map(Snapshots.State::newest)
+            .filter(b -> status.clusterId().isEmpty() || b.clusterId().equals(status.clusterId()));
+    List<Notice> warnings =
+        status.codedWarnings().stream().filter(each -> !each.equals(LEADER_FAILS)).toList();
+    List<Cause> causes = new ArrayList<>(state.flatMap(Snapshots.State::cause).stream().toList());
+    for (Cause cause : Cause.REPORTED) {
+      boolean found =
+          switch (cause) {
+            case REFUSED -> status.state() == NodeStatus.REFUSED;
+            case BACKUP_UNUSABLE -> newest.filter(b -> !b.problem().isEmpty()).isPresent();
+            case BACKUP_LATE -> state.filter(its -> isLate(its, status)).isPresent();
+            default -> false;
+          };
+      if (!causes.contains(cause) && (found || warnings.stream().anyMatch(cause::isShownBy))) {
+        causes.add(cause);
+      }
+    }
+    newest = newest.filter(any -> causes.stream().noneMatch(Cause::discreditsBackups));
+    long changes = snapshots.get().map(Snapshots::changesRevision).orElse(0L);
+    return new OfNode(
+        causes.stream().map(Cause::code).toList(),
+        status.clusterId(),
+        newest.map(BackupView::id).orElse(""),
+        newest.map(b -> Math.max(b.revision(), changes)).orElse(0L),
+        sinceComplete(status.clusterId()).map(Duration::toMillis).orElse(-1L));
+  }
+
+  /** Only the node that takes the backups knows their current reach. */
+  private synchronized boolean isLate(Snapshots.State state, NodeStatusView status) {
+    boolean inCharge =
+        status
+            .companion()
+            .map(part -> !part.standsBy())
+            .orElse(status.leader().equals(status.node()));
+    return !state.changesOverdue().isEmpty()
+        || (inCharge
+            && state.promise().isPositive()
+            && tracker.waited(nanos.getAsLong()).compareTo(state.promise()) > 0);
+  }
+
+  private synchronized Optional<Duration> sinceComplete(String clusterId) {
+    return tracker.sinceComplete(nanos.getAsLong()).filter(any -> clusterId.equals(cluster));
+  }
+
+  /** Adds the state of the backups, the RPO and the nodes' problems to a status. */
+  public NodeStatusView addTo(NodeStatusView status) {
+    long now = nanos.getAsLong();
+    OfNode own = ownFacts(status);
+    List<Report> reports = new ArrayList<>();
+    own.causes().forEach(cause -> reports.add(new Report(status.node(), cause)));
+    List<Received> all = new ArrayList<>(List.of(new Received(own, now)));
+    peers.forEach((node, its) -> {
+      Cause.REPORTED.stream()
+          .map(Cause::code)
+          .filter(its.facts().causes()::contains)
+          .forEach(cause -> reports.add(new Report(node, cause)));
+      if (its.facts().clusterId().equals(status.clusterId())) {
+        all.add(its);
+      }
+    });
+    if (!configured.getAsBoolean()) {
+      return status.with(BackupHealth.NOT_CONFIGURED, Optional.empty(), reports);
+    }
+    boolean exists = all.stream().anyMatch(its -> !its.facts().backup().isEmpty());
+    BackupHealth working = exists ? BackupHealth.OK : BackupHealth.PENDING;
+    return status.with(
+        leaderFails || fails(own.causes()) ? BackupHealth.FAILING : working,
+        rpo(status.clusterId(), all, now)
+            .filter(any -> exists)
+            .map(age -> Math.ceilDiv(age.toMillis(), 1000)),
+        reports);
+  }
+
+  private Optional<Duration> rpo(String clusterId, List<Received> all, long now) {
+    Optional<Instant> current =
+        state()
+            .map(Snapshots.State::currentTime)
+            .filter(time -> !time.isEmpty())
+            .map(Instant::parse);
+    synchronized (this) {
+      if (!clusterId.equals(cluster)) {
+        return Optional.empty();
+      }
+      all.forEach(its -> tracker.backedUp(its.facts().revision()));
+      all.stream()
+          .skip(1)
+          .filter(its -> its.facts().completeMillis() >= 0)
+          .forEach(its ->
+              tracker.completeAt(its.askedNanos() - its.facts().completeMillis() * 1_000_000));
+      return tracker
+          .rpo(now)
+          .or(() ->
+              current
+                  .filter(any -> tracker.waited(now).compareTo(SETTLING) > 0)
+                  .map(time -> Duration.between(time, clock.instant()))
+                  .filter(Duration::isPositive));
+    }
   }
 
   /** Returns the result of the backup health check; empty if backups are not configured. */
-  public Optional<HealthChecksView.Check> health() {
+  public Optional<HealthChecksView.Check> health(NodeStatusView status) {
     if (!configured.getAsBoolean()) {
       return Optional.empty();
     }
-    Optional<Snapshots.State> state = snapshots.get().map(Snapshots::state);
+    Optional<Snapshots.State> state = state();
     String problem =
         state
             .map(Snapshots.State::problem)
             .orElse("snapshot.file is configured, but no active bundle takes backups");
+    if (problem.isEmpty() && status.backups() == BackupHealth.FAILING) {
+      problem =
+          leaderFails ? LEADER_FAILS.message() : "backups are late or unusable; see e2d status";
+    }
     boolean passed = problem.isEmpty();
     return Optional.of(
         new HealthChecksView.Check(
-            "backup", passed, passed ? newest(state.map(Snapshots.State::newest)) : problem));
+            "backup", passed, passed ? describe(state.map(Snapshots.State::newest)) : problem));
   }
 
-  private String newest(Optional<BackupView> backup) {
+  private String describe(Optional<BackupView> backup) {
     return backup
         .map(b ->
             "last full backup at "

@@ -16,6 +16,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.brain.Brain;
 import sh.crit.e2d.brain.Decision;
+import sh.crit.e2d.brain.Fact;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
 import sh.crit.e2d.core.internal.engine.Engine;
@@ -31,6 +32,7 @@ import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.EtcdProcessState;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Measurements;
+import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.node.ClusterManager;
 import sh.crit.e2d.internal.node.DiscoveryView;
@@ -68,6 +70,8 @@ public final class ClusterManagerService implements ClusterManager {
   private final Engine engine;
   private final StatusReport status;
   private final HealthReport health;
+  private final BackupReport backups;
+  private final SharedFacts shared = new SharedFacts();
   private final OperationService operations;
   private final OperationCompletion completion;
   private final ConfigReconciler reconciler;
@@ -102,8 +106,12 @@ public final class ClusterManagerService implements ClusterManager {
       Supplier<List<CertificateView>> certificates,
       Supplier<Optional<StandbyView>> standby,
       Runnable end) {
-    BackupReport backups =
-        new BackupReport(() -> !engine.config().backupUrl().isEmpty(), snapshots);
+    this.backups =
+        new BackupReport(
+            () -> !engine.config().backupUrl().isEmpty(),
+            snapshots,
+            parts.scheduler()::nanos,
+            parts.scheduler()::wallClock);
     this.parts = parts;
     this.engine = engine;
     this.operations = operations;
@@ -142,12 +150,41 @@ public final class ClusterManagerService implements ClusterManager {
 
   @Override
   public NodeStatusView nodeStatus() {
-    return engine
+    return completed(engine.snapshot().map(this::status).orElseGet(status::starting));
+  }
+
+  private NodeStatusView completed(NodeStatusView own) {
+    return backups.addTo(own.withRestores(restores()).with(standby.get()));
+  }
+
+  /** Answers another node's question for {@link SharedFacts}. */
+  public String ownFacts() {
+    return backups.ownFacts(localStatus()).json();
+  }
+
+  /**
+   * Notes the cluster's revision, and asks the other nodes for their facts. On plain gossip, only
+   * the members are asked, so that no stranger's name gets into an alert.
+   */
+  public void gatherFacts() {
+    engine
         .snapshot()
-        .map(this::status)
-        .orElseGet(status::starting)
-        .withRestores(restores())
-        .with(standby.get());
+        .ifPresent(snapshot -> {
+          Fact<ClusterReading> cluster = snapshot.seen().cluster();
+          cluster.value().ifPresent(c -> backups.saw(c, List.of(), cluster.atNanos()));
+          List<String> names =
+              cluster.value().stream()
+                  .flatMap(c -> c.members().stream())
+                  .map(Member::name)
+                  .toList();
+          shared.ask(
+              parts.questions(),
+              status.adminStates(snapshot).peers().stream()
+                  .filter(peer -> parts.gossip().state().secured() || names.contains(peer.name()))
+                  .toList(),
+              parts.scheduler()::nanos);
+          backups.heard(shared.byNode(), localStatus().leader());
+        });
   }
 
   /**
@@ -156,7 +193,9 @@ public final class ClusterManagerService implements ClusterManager {
    * engine may have last read the cluster before the members restarted.
    */
   private NodeStatusView status(EngineState snapshot) {
+    long asked = parts.scheduler().nanos();
     List<MemberView> listed = listed(snapshot);
+    snapshot.seen().cluster().value().ifPresent(c -> backups.saw(c, listed, asked));
     EtcdProcessState etcd = parts.process().state();
     boolean restarts =
         (etcd.lastExit().isPresent() || etcd.running())
@@ -183,13 +222,12 @@ public final class ClusterManagerService implements ClusterManager {
 
   @Override
   public NodeStatusView localStatus() {
-    return engine
-        .snapshot()
-        .map(snapshot -> status.local(snapshot, stopping))
-        .orElseGet(status::starting)
-        .withHealthProblems(healthProblems())
-        .withRestores(restores())
-        .with(standby.get());
+    return completed(
+        engine
+            .snapshot()
+            .map(snapshot -> status.local(snapshot, stopping))
+            .orElseGet(status::starting)
+            .withHealthProblems(healthProblems()));
   }
 
   @Override

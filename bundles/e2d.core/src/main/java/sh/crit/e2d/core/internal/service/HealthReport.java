@@ -18,11 +18,11 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.health.Triage;
 import sh.crit.e2d.internal.node.EffectiveConfiguration;
 import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.notice.Notice;
-import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 
@@ -81,7 +81,7 @@ public final class HealthReport {
     checks.add(healthProblems(status));
     certificates(status.certificates().stream().filter(each -> !each.isForClient()).toList())
         .ifPresent(checks::add);
-    backups.health().ifPresent(checks::add);
+    backups.health(status).ifPresent(checks::add);
     String impairment =
         status
             .ownHealthProblem()
@@ -92,7 +92,7 @@ public final class HealthReport {
         checks.stream().allMatch(HealthChecksView.Check::passed),
         checks,
         impairment,
-        quorum.passed() ? Triage.assess(status) : Triage.assessAfterFailedRead(status),
+        Triage.judge(status, !quorum.passed()).assessment(),
         pending(status));
   }
 

@@ -116,7 +116,9 @@ final class StatusReport {
         Optional.empty(),
         waits,
         warnings,
-        backups.of(clusterId(snapshot)));
+        NodeStatusView.BackupHealth.PENDING,
+        Optional.empty(),
+        List.of());
   }
 
   private List<Notice> waits(Decision decision, AdminStates adminStates) {
@@ -147,38 +149,36 @@ final class StatusReport {
   private NodeStatusView undecided(NodeStatus state, String reason, Notice awaited) {
     List<Notice> warnings = warnings(List.of(), List.of());
     return new NodeStatusView(
-            engine.config().name(),
-            state,
-            reason,
-            "",
-            engine.config().spec().requiredClusterSize(),
-            List.of(),
-            "",
-            etcdVersion(),
-            parts.process().state().pid(),
-            parts.process().state().adopted(),
-            engine.config().peerUrl(),
-            engine.config().clientUrl(),
-            engine.config().gossip().toString(),
-            parts.gossip().state().secured(),
-            List.of(),
-            List.of(),
-            backups.newest(),
-            certificates.get(),
-            List.of(awaited.message()),
-            Notice.messages(warnings),
-            List.of(),
-            Optional.empty(),
-            List.of(),
-            List.of(),
-            Optional.empty(),
-            WarningCode.OTHER.all(List.of(awaited.message())),
-            WarningCode.OTHER.all(Notice.messages(warnings)),
-            backups.newest().isPresent()
-                ? NodeStatusView.BackupHealth.OK
-                : NodeStatusView.BackupHealth.PENDING)
-        .withCodes(List.of(awaited), warnings)
-        .withBackups(backups.of(""));
+        engine.config().name(),
+        state,
+        reason,
+        "",
+        engine.config().spec().requiredClusterSize(),
+        List.of(),
+        "",
+        etcdVersion(),
+        parts.process().state().pid(),
+        parts.process().state().adopted(),
+        engine.config().peerUrl(),
+        engine.config().clientUrl(),
+        engine.config().gossip().toString(),
+        parts.gossip().state().secured(),
+        List.of(),
+        List.of(),
+        backups.newest(),
+        certificates.get(),
+        List.of(awaited.message()),
+        Notice.messages(warnings),
+        List.of(),
+        Optional.empty(),
+        List.of(),
+        List.of(),
+        Optional.empty(),
+        List.of(awaited),
+        warnings,
+        NodeStatusView.BackupHealth.PENDING,
+        Optional.empty(),
+        List.of());
   }
 
   private static String clusterId(EngineState snapshot) {
@@ -303,6 +303,7 @@ final class StatusReport {
     warnings.addAll(alarms);
     warnings.addAll(WarningCode.ETCD_SETTINGS.all(reconciler.notices()));
     warnings.addAll(notices.get());
+    warnings.addAll(backups.notices());
     return warnings;
   }
 }

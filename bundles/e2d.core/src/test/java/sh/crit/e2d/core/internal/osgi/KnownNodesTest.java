@@ -66,7 +66,9 @@ class KnownNodesTest {
         Optional.empty(),
         List.of(),
         List.of(),
-        NodeStatusView.BackupHealth.PENDING);
+        NodeStatusView.BackupHealth.PENDING,
+        Optional.empty(),
+        List.of());
   }
 
   private List<String> others(MemberView... members) {

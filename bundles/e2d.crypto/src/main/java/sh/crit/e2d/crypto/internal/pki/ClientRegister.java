@@ -93,7 +93,7 @@ final class ClientRegister implements ClientCertificates {
     return views.stream()
         .filter(each -> !each.problem().isEmpty())
         .map(each ->
-            WARNING
+            "the client certificate "
                 + each.name()
                 + " "
                 + each.problem()

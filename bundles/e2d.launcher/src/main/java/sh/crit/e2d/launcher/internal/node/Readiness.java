@@ -16,9 +16,9 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.health.Triage;
 import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.NodeStatusView;
-import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.launcher.internal.client.ControlClient;
 
 /**
@@ -114,11 +114,7 @@ public record Readiness(
   }
 
   private Assessment assessment() {
-    return codes().stream()
-        .filter(code -> node.isEmpty() && StartWait.isCode(code))
-        .findFirst()
-        .map(code -> StartWait.assess(etcdPid != 0, code))
-        .orElseGet(() -> Triage.assess(view()));
+    return Triage.judge(view()).assessment();
   }
 
   /**

@@ -18,8 +18,8 @@ import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.common.waiting.Awaited;
 import sh.crit.e2d.common.waiting.WaitingState;
 import sh.crit.e2d.internal.files.NodeFiles;
-import sh.crit.e2d.internal.node.Assessment;
-import sh.crit.e2d.internal.notice.Triage;
+import sh.crit.e2d.internal.health.Triage;
+import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /**
@@ -122,28 +122,9 @@ public final class StartWait {
         .map(this::waiting);
   }
 
-  /** Whether a status code means waiting for a disk, for moved data or for the node's host name. */
-  static boolean isCode(String code) {
-    return CAUSES.containsKey(code);
-  }
-
   /** The action that resolves the wait with this code. */
   public static String action(String code) {
     return CAUSES.get(code).action();
-  }
-
-  /**
-   * Assesses the health of a waiting node. Triage, which usually does this, would treat the unread
-   * data as missing, and has no information about the other members yet.
-   */
-  static Assessment assess(boolean etcdRuns, String code) {
-    return new Assessment(
-        etcdRuns ? Triage.POSSIBLY_UNAVAILABLE : Triage.UNAVAILABLE,
-        etcdRuns
-            ? "unknown: e2d has not started yet, but its etcd may still serve clients"
-            : "not through this node: its etcd is stopped. Other nodes may still serve clients",
-        "unknown: this node has not read its data yet, and changes nothing while it waits",
-        action(code) + ", and the node starts automatically");
   }
 
   private Readiness waiting(Awaited awaited) {
@@ -170,7 +151,8 @@ public final class StartWait {
     coded.addProperty("code", awaited.code());
     coded.addProperty("message", awaited.line());
     status.getAsJsonArray("codedWaits").add(coded);
-    status.add("assessment", ViewJson.tree(assess(etcd != 0, awaited.code())));
+    NodeStatusView view = ViewJson.read(status.toString(), NodeStatusView.class);
+    status.add("assessment", ViewJson.tree(Triage.judge(view).assessment()));
     return status.toString();
   }
 }

@@ -17,11 +17,11 @@ final class StatusJson {
     }
     String lists =
         "members present paused certificates waitingFor warnings alarms ailments restores"
-            + " codedWaits codedWarnings";
+            + " codedWaits codedWarnings reports";
     for (String empty : lists.split(" ", -1)) {
       status.add(empty, new JsonArray());
     }
-    for (String absent : "lastSnapshot standby companion".split(" ", -1)) {
+    for (String absent : "lastSnapshot standby companion rpoSeconds".split(" ", -1)) {
       status.add(absent, JsonNull.INSTANCE);
     }
     status.addProperty("requiredClusterSize", 0);

@@ -84,11 +84,12 @@ class ReadinessTest {
   void assessesTheWaitForADiskOrAName() throws E2dException {
     String disk = coded("state: waiting", "x", WaitingState.DISK).report();
     for (String line :
-        List.of("condition: Unavailable", "writes: not", "data: unknown", "action: mount")) {
+        List.of("condition: Unavailable", "writes: not", "data: unknown", "action: [disk-not")) {
       assertTrue(disk.contains(line), disk);
     }
     String name = coded("state: waiting, etcdPid: 7", "x", WaitingState.OWN_NAME).report();
-    assertTrue(name.contains("condition: Possibly unavailable") && name.contains("fix DNS"), name);
+    assertTrue(
+        name.contains("condition: Possibly unavailable") && name.contains("action: [name-"), name);
   }
 
   @Test

@@ -3,8 +3,9 @@ package sh.crit.e2d.shell.internal.command;
 import java.util.Map;
 import java.util.Set;
 import sh.crit.e2d.common.json.ViewJson;
+import sh.crit.e2d.internal.health.Judgement;
+import sh.crit.e2d.internal.health.Triage;
 import sh.crit.e2d.internal.node.NodeStatusView;
-import sh.crit.e2d.internal.notice.Triage;
 import sh.crit.e2d.internal.snapshot.BackupView;
 
 /** Formats the answer of a command for {@code --output json}. */
@@ -18,8 +19,8 @@ public final class Json {
 
   /**
    * Returns the JSON fields of a result record. For a backup, {@code verified} becomes a boolean,
-   * and the times of the verification and the restore test get their own fields. A status also gets
-   * its assessment.
+   * and the times of the verification and the restore test get their own fields. A status gets its
+   * judgement.
    */
   private static Map<String, Object> fields(Record view) {
     Map<String, Object> fields = ViewJson.fields(view);
@@ -32,7 +33,10 @@ public final class Json {
       fields.put("node", backup.node());
       fields.put("diverged", backup.diverged());
     } else if (view instanceof NodeStatusView status) {
-      fields.put("assessment", Triage.assess(status));
+      Judgement judgement = Triage.judge(status);
+      fields.put("backups", judgement.backups());
+      fields.put("rpoSeconds", judgement.rpoSeconds());
+      fields.put("assessment", judgement.assessment());
     }
     return fields;
   }

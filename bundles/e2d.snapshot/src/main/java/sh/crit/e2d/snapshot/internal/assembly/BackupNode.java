@@ -26,7 +26,6 @@ import sh.crit.e2d.snapshot.internal.schedule.Schedule;
 import sh.crit.e2d.snapshot.internal.schedule.Schedule.Job;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.service.BackupScheduler;
-import sh.crit.e2d.snapshot.internal.service.FolderCheck;
 import sh.crit.e2d.snapshot.internal.service.FollowerBackups;
 import sh.crit.e2d.snapshot.internal.service.SnapshotService;
 import sh.crit.e2d.snapshot.internal.service.StandbyStores;
@@ -160,19 +159,6 @@ public final class BackupNode implements CodedWarnings {
             this::tidy,
             timing)
         .start(this::schedule);
-  }
-
-  /**
-   * Starts monitoring a backup store that is a directory, because its disk may be unmounted or
-   * lost. These requests do not count as store traffic.
-   */
-  public void watchFolder() {
-    if (store.settings.isFolder()) {
-      FolderCheck check =
-          new FolderCheck(store.known.url(), store.parts.stores(), store.known.status());
-      stops.add(check::close);
-      check.start();
-    }
   }
 
   private void tidy() {

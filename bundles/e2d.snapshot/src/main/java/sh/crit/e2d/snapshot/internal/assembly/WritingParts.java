@@ -137,6 +137,7 @@ final class WritingParts {
     Recorder made =
         new Recorder(
             settings.deltaInterval(), sources, timing, queue::request, known.status()::recorded);
+    made.reach().onStored(known.status()::changesSeen);
     made.watchUsers(store.users);
     made.measureBacklogIn(settings.database());
     made.discardWhile(() -> majority.isContradicted() || store.history.isUnknown());

@@ -5,10 +5,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.crypto.SealFormat;
@@ -117,6 +120,25 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
     if (reason.isPresent() && (entry.isForeign() || Failures.isAboutKey(reason.get()))) {
       throw reason.get();
     }
+  }
+
+  /**
+   * Returns a function that says why the configured keys do not open a backup; empty if they do.
+   */
+  public Function<Entry, Optional<String>> keyProblems() {
+    // The key file is read once for each kind of encryption, and not for each backup.
+    Map<List<Object>, Optional<String>> known = new HashMap<>();
+    return entry ->
+        known.computeIfAbsent(
+            List.of(entry.seal(), entry.report().keyId()),
+            any -> {
+              try {
+                requireKey(entry, "this backup");
+                return Optional.empty();
+              } catch (E2dException e) {
+                return Optional.of(e.getMessage());
+              }
+            });
   }
 
   /**

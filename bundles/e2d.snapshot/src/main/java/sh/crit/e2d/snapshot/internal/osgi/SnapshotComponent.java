@@ -106,7 +106,6 @@ public final class SnapshotComponent {
         .include(() -> peers.ask(sightings(), nodeService().map(NodeService::nodeStatus)));
     node.excuseOthersWhile(this::isUpgrading);
     node.start();
-    node.watchFolder();
   }
 
   @Reference(

@@ -1,7 +1,6 @@
 package sh.crit.e2d.snapshot.internal.owner;
 
 import sh.crit.e2d.api.error.E2dException;
-import sh.crit.e2d.internal.snapshot.BackupProblems;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
@@ -50,18 +49,17 @@ record OwnerProblems(String url, HistoryInspector inspector, Points points) {
         .rival()
         .map(rival ->
             line(
-                BackupProblems.STILL_OWNER
-                    + "%s also uses it%s. Stop one of them, or give it another snapshot.file. This warning then clears within two minutes"
-                        .formatted(
-                            rival.describe(),
-                            rival.cluster().equals(own.cluster())
-                                ? ", and may be a clone of this one"
-                                : "")))
+                "it belongs to this cluster, but %s also uses it%s. Stop one of them, or give it another snapshot.file. This warning then clears within two minutes"
+                    .formatted(
+                        rival.describe(),
+                        rival.cluster().equals(own.cluster())
+                            ? ", and may be a clone of this one"
+                            : "")))
         .orElse("");
   }
 
   /** Formats a warning. The URL comes last, because alerts truncate long lines. */
   private String line(String text) {
-    return BackupProblems.OWNERSHIP + text + " (store " + url + ")";
+    return "the store holds two histories: " + text + " (store " + url + ")";
   }
 }

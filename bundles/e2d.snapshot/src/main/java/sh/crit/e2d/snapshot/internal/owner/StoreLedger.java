@@ -10,6 +10,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
+import sh.crit.e2d.snapshot.internal.status.StoreContact;
 
 /**
  * Gives the ownership protocol access to the store's owner record and list of backups. An ownership
@@ -19,12 +20,14 @@ import sh.crit.e2d.snapshot.internal.schedule.Timing;
 final class StoreLedger {
   private final OwnerObject object;
   private final Timing timing;
+  private final StoreContact contact;
   private volatile Optional<Seen> seen = Optional.empty();
   private Optional<List<Object>> listedFor = Optional.empty();
 
   private record Seen(Listing listing, Duration when) {}
 
-  StoreLedger(ChunkStore chunks, Timing timing) {
+  StoreLedger(ChunkStore chunks, Timing timing, StoreContact contact) {
+    this.contact = contact;
     this.object = new OwnerObject(chunks);
     this.timing = timing;
   }
@@ -63,7 +66,11 @@ final class StoreLedger {
     Listing open(boolean timed) throws E2dException {
       record = object.read(catalog);
       unused = !timed;
-      return list();
+      contact.lists();
+      Optional<List<Object>> before = listedFor;
+      Listing listing = list();
+      contact.succeeded(before.isPresent() && !before.equals(listedFor));
+      return listing;
     }
 
     private Listing list() throws E2dException {

@@ -85,7 +85,7 @@ public final class StoreOwner implements StoreOwnership {
     this.newTimeline = newTimeline;
     this.problems =
         new OwnerProblems(known.url(), history.inspector(), new Points(new Chains(chunks), chunks));
-    this.ledger = new StoreLedger(chunks, timing);
+    this.ledger = new StoreLedger(chunks, timing, known.status().contact());
     this.protocol = new OwnerProtocol(() -> timing.elapsed().toNanos(), timing::millis);
   }
 
@@ -101,8 +101,12 @@ public final class StoreOwner implements StoreOwnership {
   @Override
   public Ownership turn(Participant participant) throws E2dException {
     describe(participant);
+    known.status().contact().begin();
     try (Catalog catalog = known.open()) {
       return turn(catalog, participant, ownMarker, () -> request.accept(BackupCause.OWNER_CHANGED));
+    } catch (E2dException e) {
+      known.status().contact().failed(e.getMessage());
+      throw e;
     }
   }
 

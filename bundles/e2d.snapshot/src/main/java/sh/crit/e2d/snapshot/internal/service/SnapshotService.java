@@ -99,6 +99,11 @@ public final class SnapshotService implements Snapshots {
   }
 
   @Override
+  public void noteBackup(String id) {
+    status.noteBackup(id);
+  }
+
+  @Override
   public CompanionView recorder() {
     return tools.recorder().get();
   }

@@ -2,6 +2,7 @@ package sh.crit.e2d.snapshot.internal.service;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,15 @@ public record StoreRounds(
 
   public void start(Consumer<Job> schedule) {
     pollSoon();
+    AtomicBoolean reading = new AtomicBoolean();
+    survey
+        .known()
+        .status()
+        .onOutdated(() -> {
+          if (reading.compareAndSet(false, true)) {
+            timing.once(Duration.ZERO, "the reading of the backups", () -> reread(reading));
+          }
+        });
     schedule.accept(
         new Job(
             "check of the backups",
@@ -59,6 +69,16 @@ public record StoreRounds(
               scheduler::leads,
               testRestore,
               t -> {}));
+    }
+  }
+
+  private void reread(AtomicBoolean reading) {
+    try {
+      service.list();
+    } catch (E2dException e) {
+      LOG.debug("the status keeps the backups that it knows", e);
+    } finally {
+      reading.set(false);
     }
   }
 

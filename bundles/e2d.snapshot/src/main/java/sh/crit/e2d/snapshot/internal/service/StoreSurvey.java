@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
@@ -37,10 +38,13 @@ public record StoreSurvey(
       Listing listing = catalog.listing();
       Optional<BackupView> foreign = foreign(catalog, listing);
       updateStatus(catalog, listing, foreign);
+      Function<Entry, Optional<String>> locked = reader.keyProblems();
       return Stream.concat(
               foreign.stream(),
               listing.entries().stream()
-                  .map(entry -> Views.listed(catalog.store(), listing, entry)))
+                  .map(entry ->
+                      Views.withProblem(
+                          Views.listed(catalog.store(), listing, entry), locked.apply(entry))))
           .toList();
     }
   }
@@ -84,6 +88,7 @@ public record StoreSurvey(
     BackupStatus status = known.status();
     Instant now = known.clock().instant();
     List<String> problems = new ArrayList<>(listing.broken());
+    Function<Entry, Optional<String>> locked = reader.keyProblems();
     // An empty compression field identifies a file that is not a backup.
     Optional<BackupView> file = foreign.filter(view -> view.compression().isEmpty());
     file.map(BackupView::problem).ifPresent(problems::add);
@@ -108,15 +113,20 @@ public record StoreSurvey(
     status.recordListing(
         listing
             .best()
-            .map(entry -> Views.of(catalog.store(), entry))
+            .map(entry -> Views.withProblem(Views.of(catalog.store(), entry), locked.apply(entry)))
             .or(() -> foreign.filter(view -> file.isEmpty()))
             .orElse(null),
-        listing.entries().stream()
-            .filter(entry ->
-                entry.verified().isPresent() && !listing.viewpoint().isOthersDiverged(entry))
-            .map(Entry::time)
-            .filter(time -> !WrongTimes.isAhead(time, now))
-            .max(Comparator.naturalOrder()),
+        provenTime(listing, locked, now),
         problems);
+  }
+
+  private static Optional<Instant> provenTime(
+      Listing listing, Function<Entry, Optional<String>> locked, Instant now) {
+    return listing.entries().stream()
+        .filter(entry -> entry.verified().isPresent() && locked.apply(entry).isEmpty())
+        .filter(entry -> !listing.viewpoint().isOthersDiverged(entry))
+        .map(Entry::time)
+        .filter(time -> !WrongTimes.isAhead(time, now))
+        .max(Comparator.naturalOrder());
   }
 }

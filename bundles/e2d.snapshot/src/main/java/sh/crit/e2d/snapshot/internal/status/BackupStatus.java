@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.internal.cluster.BackupState;
+import sh.crit.e2d.internal.health.Cause;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.snapshot.BackupView;
@@ -33,6 +35,8 @@ public final class BackupStatus {
   /** A backup counts as overdue this many intervals after its scheduled time. */
   private static final int LATE = 3;
 
+  private static final Duration MIN_PROMISE = Duration.ofMinutes(1);
+
   /** How long an incident (a warning about a one-time event) stays in the status. */
   private static final Duration REPORTED_FOR = Duration.ofDays(1);
 
@@ -40,6 +44,9 @@ public final class BackupStatus {
   private final Duration interval;
   private final boolean auto;
   private final InstantSource clock;
+  private final StoreContact contact;
+  private volatile Runnable reread = () -> {};
+  private String announced = "";
   private BackupView newest;
   private Optional<Instant> proven = Optional.empty();
   private Optional<Instant> current = Optional.empty();
@@ -58,6 +65,26 @@ public final class BackupStatus {
     this.interval = interval;
     this.auto = auto;
     this.clock = clock;
+    this.contact = new StoreContact(url, clock, () -> reread.run());
+  }
+
+  public StoreContact contact() {
+    return contact;
+  }
+
+  /** Sets what is called when the last listing is outdated. It must not block. */
+  public void onOutdated(Runnable listener) {
+    reread = listener;
+  }
+
+  /**
+   * Notes the newest backup of another node. Its store may be another one, so this reads only once.
+   */
+  public synchronized void noteBackup(String id) {
+    if (!id.equals(announced) && (newest == null || !id.equals(newest.id()))) {
+      reread.run();
+    }
+    announced = id;
   }
 
   /**
@@ -97,7 +124,7 @@ public final class BackupStatus {
     PUBLISHING(WarningCode.BACKUP_MAINTENANCE, ""),
     WRONG_DATA(WarningCode.BACKUP_UNUSABLE, ""),
     OWNERSHIP(WarningCode.STORE_CONFLICT, ""),
-    FOLDER(WarningCode.STORE_UNREADABLE, "the backup store is unavailable: "),
+    CONTACT(WarningCode.STORE_UNREADABLE, "the backup store is unavailable: "),
     READING(WarningCode.STORE_UNREADABLE, "this node cannot read the backups: ");
 
     private final WarningCode code;
@@ -127,7 +154,7 @@ public final class BackupStatus {
   }
 
   private String problem(Topic topic) {
-    String problem = problems.getOrDefault(topic, "");
+    String problem = topic == Topic.CONTACT ? contact.problem() : problems.getOrDefault(topic, "");
     return problem.isEmpty() && topic == Topic.CHANGES ? overdueChanges : problem;
   }
 
@@ -224,8 +251,8 @@ public final class BackupStatus {
   public synchronized Snapshots.State state(Instant now, boolean progressing) {
     String problem = problem(has(Topic.OWNERSHIP) ? Topic.OWNERSHIP : Topic.BACKUP);
     String why = problem.isEmpty() && !progressing && late(now) ? overdue() : problem;
-    for (Topic topic : List.of(Topic.CHANGES, Topic.FOLDER)) {
-      if (why.isEmpty() && has(topic)) {
+    for (Topic topic : List.of(Topic.CHANGES, Topic.CONTACT)) {
+      if ((why.isEmpty() || isFirstAwaited(why)) && has(topic)) {
         why = topic.begins + problem(topic);
       }
     }
@@ -238,7 +265,24 @@ public final class BackupStatus {
         written(proven),
         written(upToDate()),
         notices(now, progressing).size(),
-        overdueChanges.isEmpty() ? "" : Topic.CHANGES.begins + overdueChanges);
+        overdueChanges.isEmpty() ? "" : Topic.CHANGES.begins + overdueChanges,
+        cause(!why.isEmpty() && !isFirstAwaited(why)),
+        isScheduled()
+            ? Collections.max(List.of(interval.multipliedBy(LATE), MIN_PROMISE))
+            : Duration.ZERO);
+  }
+
+  private Optional<Cause> cause(boolean failing) {
+    if (has(Topic.OWNERSHIP)) {
+      return Optional.of(Cause.TWO_HISTORIES);
+    } else if (has(Topic.WRONG_DATA)) {
+      return Optional.of(Cause.WRONG_BACKUP);
+    }
+    return Optional.of(Cause.BACKUP_FAILING).filter(any -> failing);
+  }
+
+  private static boolean isFirstAwaited(String problem) {
+    return problem.endsWith(BackupState.FIRST_BACKUP_AWAITED);
   }
 
   /**
@@ -284,7 +328,7 @@ public final class BackupStatus {
       String problem = problem(topic);
       // Do not warn that a new cluster has no backup yet, because it makes one automatically. It
       // warns only if that backup fails or is late.
-      boolean early = problem.equals(BackupState.FIRST_BACKUP_AWAITED) && overdueChanges.isEmpty();
+      boolean early = isFirstAwaited(problem) && overdueChanges.isEmpty();
       if (!problem.isEmpty() && !isReportedElsewhere(topic) && !early) {
         warnings.add(
             topic.code.of(topic.begins + problem + (topic == Topic.BACKUP ? age(now) : "")));
@@ -304,7 +348,7 @@ public final class BackupStatus {
   private boolean isReportedElsewhere(Topic topic) {
     return switch (topic) {
       case READING -> !problem(Topic.BACKUP).isEmpty();
-      case FOLDER -> has(Topic.BACKUP) || has(Topic.CHANGES) || has(Topic.READING);
+      case CONTACT -> has(Topic.BACKUP) || has(Topic.READING);
       case LEASES ->
           !problem(Topic.BACKUP).isEmpty()
               || !problem(Topic.CHANGES).isEmpty()

@@ -127,7 +127,9 @@ class SnapshotOSGiTest {
             Optional.empty(),
             List.of(),
             List.of(),
-            NodeStatusView.BackupHealth.PENDING);
+            NodeStatusView.BackupHealth.PENDING,
+            Optional.empty(),
+            List.of());
     return (NodeService)
         Proxy.newProxyInstance(
             NodeService.class.getClassLoader(),

@@ -288,7 +288,7 @@ class OffersTest {
         fetched.getMessage().contains(SampleSnapshots.CIPHER.keyId(bench.caKey.orElseThrow())),
         fetched.getMessage());
     assertEquals(ErrorCode.WRONG_KEY, verified.code());
-    assertEquals(sealed, node.service().list().get(0), "still verified");
+    assertEquals(sealed.verified(), node.service().list().get(0).verified());
     assertEquals(sealed.id(), node.offers().newest().orElseThrow().id());
   }
 

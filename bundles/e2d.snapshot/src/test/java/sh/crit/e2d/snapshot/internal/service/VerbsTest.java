@@ -377,6 +377,7 @@ class VerbsTest {
         assertThrows(E2dException.class, () -> bench.node().service().verify("", line -> {}));
 
     assertEquals(ErrorCode.WRONG_KEY, thrown.code());
+    bench.caKey = SampleSnapshots.KEY;
     assertEquals(List.of(made), bench.node().service().list());
     assertTrue(Arrays.asList("sealed").contains(made.encryption()));
   }

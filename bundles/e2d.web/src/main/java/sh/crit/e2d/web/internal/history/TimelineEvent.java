@@ -19,6 +19,7 @@ import sh.crit.e2d.internal.keyspace.MassDeletionView;
 public record TimelineEvent(
     long time, String node, String kind, String text, String detail, String outcome) {
   public static final String STATE = "state";
+  public static final String START = "start";
   public static final String LEADER = "leader";
   public static final String DECISION = "decision";
   public static final String ORDER = "order";

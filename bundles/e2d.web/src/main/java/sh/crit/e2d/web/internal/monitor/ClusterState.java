@@ -10,16 +10,12 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.cluster.MemberUrls;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
-import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.NodeStatusView;
-import sh.crit.e2d.internal.notice.Triage;
-import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.web.internal.monitor.PeerReports.Peer;
 import sh.crit.e2d.web.internal.monitor.Sampler.Sample;
 
@@ -235,45 +231,8 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
         peer.report());
   }
 
-  /**
-   * Builds the state without any name or text from a peer. This is for alerts while gossip is
-   * unencrypted, because anybody can then pose as a peer. A peer is left out unless etcd lists a
-   * member with its name and peer URL.
-   */
-  static ClusterState withoutWordsOfPeers(
-      Sample sample,
-      NodeReport own,
-      List<Peer> peers,
-      Function<String, Optional<MemberStatus>> etcds) {
-    List<Peer> listed =
-        peers.stream()
-            .filter(peer ->
-                sample.members().stream()
-                    .anyMatch(member ->
-                        member.name().equals(peer.info().name())
-                            && isSame(member.peerUrl(), peer.info().peerUrl())))
-            .toList();
-    ClusterState all = of(sample, own, listed, etcds);
-    List<HealthProblem> healthProblems =
-        all.status.ailments().stream()
-            .filter(each ->
-                each.member().isEmpty()
-                    || !all.where(node -> node.name().equals(each.member())).isEmpty())
-            .map(each -> HealthProblemText.withoutWordsOfPeers(each, all.status.node()))
-            .toList();
-    return new ClusterState(
-        all.status.withHealthProblems(healthProblems),
-        all.nodes.stream().map(node -> node.self() ? node : node.withoutPeerText()).toList(),
-        all.term);
-  }
-
   List<NodeCard> where(Predicate<NodeCard> condition) {
     return nodes.stream().filter(condition).toList();
-  }
-
-  /** Returns the nodes that meet a condition, or an empty Optional if no node does. */
-  Optional<List<NodeCard>> about(Predicate<NodeCard> condition) {
-    return Optional.of(where(condition)).filter(found -> !found.isEmpty());
   }
 
   /** Whether the node's member has a health problem that degrades its service to clients. */
@@ -286,62 +245,8 @@ record ClusterState(NodeStatusView status, List<NodeCard> nodes, long term) {
     return where(node -> node.role().equals(NodeCard.LEADER)).stream().findFirst();
   }
 
-  /**
-   * Whether a majority of the voters may be serving. A voter whose etcd this node cannot reach is
-   * counted if its own node reports that it is running. A standby cluster may have voters without
-   * e2d, which neither answer nor report. There, a member list is taken as proof, because reading
-   * it needs a quorum.
-   */
-  boolean hasMajority() {
-    if (isStandby() && status.state() == NodeStatus.RUNNING && !status.members().isEmpty()) {
-      return true;
-    }
-    List<NodeCard> alive = where(node -> node.isVoter() && mayServe(node));
-    return alive.size() * 2 > where(NodeCard::isVoter).size();
-  }
-
-  private static boolean mayServe(NodeCard node) {
-    return node.answers() || node.state() == NodeStatus.RUNNING || node.isUnchecked();
-  }
-
-  boolean isStandby() {
-    return status.standby().filter(part -> part.role() == StandbyView.Role.STANDBY).isPresent();
-  }
-
   boolean isCompanion() {
     return status.companion().isPresent();
-  }
-
-  /**
-   * Assesses the cluster with the backup reports of all nodes, because only the node that takes the
-   * backups may know that they fail.
-   */
-  Assessment assessment() {
-    boolean failing = nodes.stream().anyMatch(ClusterState::reportsFailingBackups);
-    return Triage.assess(
-        failing ? status.withBackups(NodeStatusView.BackupHealth.FAILING) : status, serves());
-  }
-
-  /**
-   * Returns a warning for a follower if the leader's node reports failing backups, which only that
-   * node knows of. The warning contains no text from that node, because anybody can pose as a peer
-   * if gossip is unencrypted.
-   */
-  Optional<String> leaderBackupWarning() {
-    return leader()
-        .filter(node -> !isCompanion() && !node.self() && reportsFailingBackups(node))
-        .flatMap(node ->
-            status.members().stream().map(MemberView::name).filter(node.name()::equals).findFirst())
-        .map(name ->
-            name + ", the leader's node, reports that backups are failing; run e2d status there");
-  }
-
-  private static boolean reportsFailingBackups(NodeCard node) {
-    return !node.report().backupFailure().isEmpty() || !node.report().backupLate().isEmpty();
-  }
-
-  boolean serves() {
-    return hasMajority() && leader().isPresent();
   }
 
   /**

@@ -56,12 +56,21 @@ final class EventRecorder {
   List<ExplanationView> record(
       NodeService nodeService, ClusterState cluster, Headline headline, long now) {
     String node = cluster.status().node();
+    if (cause.isEmpty()) {
+      ProcessHandle.current()
+          .info()
+          .startInstant()
+          .ifPresent(start ->
+              timeline.add(
+                  new TimelineEvent(
+                      start.toEpochMilli(), node, TimelineEvent.START, "e2d has started", "", "")));
+    }
     if (!headline.cause().equals(cause)) {
       cause = headline.cause();
       timeline.add(
           new TimelineEvent(now, node, TimelineEvent.STATE, headline.text(), "", headline.level()));
     }
-    if (cluster.serves()) {
+    if (cluster.leader().isPresent() && !cluster.status().members().isEmpty()) {
       recordLeader(cluster, now);
     }
     recordHealthProblems(cluster.status().ailments(), now);

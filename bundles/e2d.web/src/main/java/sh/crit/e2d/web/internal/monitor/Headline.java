@@ -2,147 +2,194 @@ package sh.crit.e2d.web.internal.monitor;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.health.Cause;
+import sh.crit.e2d.internal.health.ClusterCondition;
+import sh.crit.e2d.internal.health.Judgement;
+import sh.crit.e2d.internal.health.Problem;
+import sh.crit.e2d.internal.health.Triage;
 import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.NodeStatusView;
-import sh.crit.e2d.internal.notice.Triage;
+import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.web.internal.alert.Alert;
 import sh.crit.e2d.web.internal.history.TimelineEvent;
 
 /**
- * The sentence at the top of the status page.
+ * The judgement of a status in one sentence, for the top of the status page and for alerts.
  *
  * @param level {@code fine} without a problem, {@code degraded} if the cluster is still expected to
  *     serve clients, or {@code waiting} if it does not serve them
  * @param cause identifies the problem by its kind and the affected nodes; stays the same while the
  *     problem lasts
  * @param text the sentence
- * @param help the remedy; may be empty
+ * @param help the remedy and the details; may be empty
  * @param command a command for the remedy, which never contains a node name; may be empty
  * @param where the nodes on which to run the command; empty for any node
  */
 record Headline(
     String level, String cause, String text, String help, String command, String where) {
   static final String DEGRADED = "degraded";
-  static final String WAITING = "waiting";
-  static final String START = "systemctl start e2d";
+  private static final String WAITING = "waiting";
+  private static final String START = "systemctl start e2d";
 
+  /** The headline of a node that has no status yet. */
   static final Headline STARTING =
       new Headline(
           WAITING,
-          "starting",
-          Triage.POSSIBLY_UNAVAILABLE + ": e2d is starting on this node.",
+          Cause.STARTING.code(),
+          ClusterCondition.POSSIBLY_UNAVAILABLE.text() + ": e2d is starting on this node.",
           "Its etcd may already serve clients.",
           "e2d status",
           "");
 
-  static Headline fine(String text) {
-    return new Headline(Alert.FINE, Alert.FINE, Triage.HEALTHY + ": " + text + ".", "", "", "");
+  static Headline of(NodeStatusView status) {
+    return of(status, any -> true, members(status));
   }
 
   /**
-   * @param subjects the nodes that the problem affects
+   * Words the problems of some kinds.
+   *
+   * @param otherwise what to say if there is no such problem
    */
-  static Headline of(String level, String kind, List<NodeCard> subjects, String text) {
-    String names = subjects.stream().map(NodeCard::name).collect(Collectors.joining(","));
-    String begin = (level.equals(WAITING) ? Triage.UNAVAILABLE : Triage.DEGRADED) + ": ";
+  static Headline of(NodeStatusView status, Predicate<Cause> kinds, String otherwise) {
+    Judgement judgement = Triage.judge(status);
+    ClusterCondition condition = judgement.condition();
+    List<Problem> shown =
+        leading(judgement.problems().stream().filter(each -> kinds.test(each.cause())).toList());
+    if (shown.isEmpty()) {
+      String begin = judgement.problems().isEmpty() ? condition.text() : "Resolved";
+      return new Headline(Alert.FINE, Alert.FINE, begin + ": " + otherwise + ".", "", "", "");
+    }
+    Problem first = shown.getFirst();
+    // The advice is about the most serious problem, which may be of another kind.
+    Stream<String> advice =
+        Stream.of(judgement.advice().text())
+            .filter(any -> first.equals(judgement.problems().getFirst()));
+    Stream<Problem> named = condition.isOutage() ? Stream.of(first) : shown.stream();
     return new Headline(
-        level,
-        TimelineEvent.cut(names.isEmpty() ? kind : kind + " " + names),
-        begin + text + ".",
-        "",
-        "",
-        "");
+        condition.isOutage() ? WAITING : DEGRADED,
+        TimelineEvent.cut(
+            named.map(each -> identify(each, status)).distinct().collect(Collectors.joining("; "))),
+        shown.stream()
+            .map(Problem::summary)
+            .collect(Collectors.joining("; ", condition.text() + ": ", ".")),
+        Stream.concat(advice, details(shown, status))
+            .map(Headline::sentence)
+            .collect(Collectors.joining(" ")),
+        command(first, status),
+        Problem.names(first.nodes().isEmpty() ? List.of("") : first.nodes()));
   }
 
-  static Headline waiting(String kind, String text) {
-    return of(WAITING, kind, List.of(), text);
-  }
-
-  Headline helpedBy(String advice, String run, List<NodeCard> on) {
-    return new Headline(level, cause, text, advice, run, names(on));
-  }
-
-  /**
-   * If clients cannot write, returns a copy whose text begins with the assessment's condition, such
-   * as "Unavailable". Otherwise returns this headline, because it is based on the problems of more
-   * nodes than the assessment is.
-   */
-  Headline announcedAs(Assessment assessment) {
-    boolean writable = List.of(Triage.HEALTHY, Triage.DEGRADED).contains(assessment.condition());
-    return writable
-        ? this
-        : new Headline(
-            level,
-            cause,
-            assessment.condition() + text.substring(text.indexOf(": ")),
-            help,
-            command,
-            where);
+  /** Returns the first problem, and those of unhealthy members, which may last for weeks. */
+  private static List<Problem> leading(List<Problem> all) {
+    List<Problem> other = all.stream().filter(each -> !each.cause().isAilment()).limit(1).toList();
+    return all.stream().filter(each -> each.cause().isAilment() || other.contains(each)).toList();
   }
 
   /**
-   * Returns a copy for an alert. Its help text also says whether clients can write and whether data
-   * is at risk, which the status page shows separately.
+   * The cause of a client certificate changes when another one is due, so that a new alert is sent.
    */
-  Headline explainedBy(Assessment assessment) {
-    String impact =
-        "Can clients write? %s Data: %s."
-            .formatted(sentence(assessment.writes()), assessment.data());
-    return isFine()
-        ? this
-        : new Headline(level, cause, text, (help + " " + impact).strip(), command, where);
+  private static String identify(Problem problem, NodeStatusView status) {
+    String subject =
+        switch (problem.cause()) {
+          case DATA_DIFFERS,
+              MEMBER_SICK,
+              MEMBER_WARNING,
+              MEMBER_LOST,
+              NODE_SILENT,
+              REFUSED,
+              CERTIFICATE,
+              PAUSED ->
+              String.join(",", problem.nodes());
+          case CLIENT_CERTIFICATE ->
+              Integer.toHexString(details(List.of(problem), status).toList().hashCode());
+          default -> "";
+        };
+    return (problem.cause().code() + " " + subject).strip();
   }
 
-  /** Combines this headline with that of another problem, joining their texts and remedies. */
-  Headline and(Headline other, String commonCause) {
-    String both =
-        text.substring(0, text.length() - 1)
-            + "; "
-            + other.text.substring(other.text.indexOf(": ") + 2);
-    Headline commanding = command.isEmpty() ? other : this;
-    return new Headline(
-        level,
-        TimelineEvent.cut(commonCause),
-        both,
-        (help + " " + other.help).strip(),
-        commanding.command,
-        commanding.where);
+  /** Returns this node's own warnings about the problems. An alarm is already in the advice. */
+  private static Stream<String> details(List<Problem> problems, NodeStatusView status) {
+    return problems.stream()
+        .map(Problem::cause)
+        .map(cause -> cause == Cause.DATABASE_FULL ? Cause.SPACE : cause)
+        .flatMap(cause ->
+            cause == Cause.NO_QUORUM
+                ? Stream.of(status.reason())
+                : status.codedWarnings().stream().filter(cause::isShownBy).map(Notice::message))
+        .filter(line -> !line.isEmpty() && !status.alarms().contains(line))
+        .distinct();
   }
 
-  /** Lists the names of the nodes in the form "a, b and c". */
-  static String names(List<NodeCard> nodes) {
-    List<String> names = nodes.stream().map(NodeCard::name).toList();
-    int last = names.size() - 1;
-    return last < 1
-        ? String.join("", names)
-        : String.join(", ", names.subList(0, last)) + " and " + names.get(last);
+  private static String command(Problem problem, NodeStatusView status) {
+    return switch (problem.cause()) {
+      case DATABASE_FULL, CORRUPTION -> "etcdctl alarm list";
+      case MEMBER_LOST -> {
+        if (status.companion().isPresent()) {
+          yield "e2d members";
+        }
+        yield status.present().containsAll(problem.nodes()) ? "e2d explain -n 3" : START;
+      }
+      case NODE_SILENT -> START;
+      case REFUSED -> "e2d plan";
+      case VOTERS_MISSING -> "e2d discover";
+      case WRONG_BACKUP, TWO_HISTORIES, BACKUP_UNUSABLE -> "e2d snapshot list";
+      case BACKUP_FAILING -> "e2d snapshot status";
+      case BACKUP_LATE, BACKUP_PENDING -> "e2d snapshot";
+      case CLIENT_CERTIFICATE -> "e2d certs list";
+      case PAUSED -> "e2d resume";
+      default -> "e2d status";
+    };
   }
 
-  static String verb(List<NodeCard> subjects, String one, String several) {
-    return subjects.size() == 1 ? one : several;
+  /** Describes the members of a cluster without problems. */
+  static String members(NodeStatusView status) {
+    List<MemberView> voters =
+        status.members().stream().filter(each -> each.role() != MemberView.Role.LEARNER).toList();
+    List<String> unchecked =
+        voters.stream()
+            .filter(each -> each.status() == MemberView.Status.UNKNOWN)
+            .map(MemberView::name)
+            .toList();
+    if (voters.size() == 1) {
+      return "the only member, " + voters.getFirst().name() + ", is up";
+    }
+    String leads = status.leader().isEmpty() ? "" : ", and " + status.leader() + " is the leader";
+    return unchecked.isEmpty()
+        ? "all " + voters.size() + " members are up" + leads
+        : "the cluster has a quorum%s; %s cannot be checked from this machine"
+            .formatted(leads, Problem.names(unchecked));
   }
 
-  static String sentence(String line) {
+  private static String sentence(String line) {
     if (line.startsWith("e2d") || line.startsWith("etcd")) {
       return line + ".";
     }
-    return line.isEmpty() ? "" : Character.toUpperCase(line.charAt(0)) + line.substring(1) + ".";
+    return Character.toUpperCase(line.charAt(0)) + line.substring(1) + ".";
   }
 
   boolean isFine() {
     return level.equals(Alert.FINE);
   }
 
+  /**
+   * Returns an alert. Its help begins with whether clients can write and whether data is at risk,
+   * which the status page shows separately.
+   */
   Alert alert(String topic, Instant since, NodeStatusView status) {
-    String advice = where.isEmpty() ? help : help + " Run the command on " + where + ".";
+    Assessment is = Triage.judge(status).assessment();
+    String impact = "Can clients write? %s Data: %s. ".formatted(sentence(is.writes()), is.data());
+    String place = where.isEmpty() ? "" : "Run the command on " + where + ". ";
     return new Alert(
         topic,
         level,
         cause,
         text,
-        advice,
+        isFine() ? "" : (impact + place + help).strip(),
         command,
         HumanText.time(since),
         status.clusterId(),

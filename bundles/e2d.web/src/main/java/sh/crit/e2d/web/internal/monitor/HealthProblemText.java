@@ -4,9 +4,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.node.HealingCause;
+import sh.crit.e2d.internal.node.NodeStatusView;
 
 /**
  * Builds alert texts for health problems and automatic repairs. The texts depend neither on
@@ -34,27 +36,22 @@ final class HealthProblemText {
   }
 
   /**
-   * Returns the cause for an alert. Similar causes are merged into one kind, so that the alert does
-   * not keep changing when one bad disk is alternately reported as slow, as stalled, and as member
-   * lag.
+   * Returns the status without any name or text from a peer. This is for alerts while gossip is
+   * unencrypted, because anybody can then pose as a peer.
    */
-  static String cause(List<HealthProblem> healthProblems) {
-    return healthProblems.stream()
-        .map(each -> (kind(each.cause()) + " " + each.member()).strip())
-        .distinct()
-        .sorted()
-        .collect(Collectors.joining("; "));
+  static NodeStatusView withoutWordsOfPeers(Sampler.Sample sample) {
+    NodeStatusView status = sample.status();
+    List<String> known =
+        Stream.concat(Stream.of("", status.node()), sample.members().stream().map(MemberView::name))
+            .toList();
+    return status.withHealthProblems(
+        status.ailments().stream()
+            .filter(each -> known.contains(each.member()))
+            .map(each -> withoutWordsOfPeers(each, status.node()))
+            .toList());
   }
 
-  private static String kind(HealthProblem.Cause cause) {
-    if (cause == HealthProblem.Cause.DATA_DIFFERS) {
-      return "data-differs";
-    }
-    return cause.impairs() ? "member-sick" : "member-warning";
-  }
-
-  /** Returns the health problem without any text that may have come from another node. */
-  static HealthProblem withoutWordsOfPeers(HealthProblem healthProblem, String self) {
+  private static HealthProblem withoutWordsOfPeers(HealthProblem healthProblem, String self) {
     if (healthProblem.member().equals(self) && LOCAL.contains(healthProblem.cause())) {
       return healthProblem;
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -25,18 +26,19 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
-import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.json.Gsons;
-import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.health.Cause;
 import sh.crit.e2d.internal.node.ExplanationView;
 import sh.crit.e2d.internal.node.HealingCause;
 import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.PlanView;
+import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.runtime.SideChannel;
 import sh.crit.e2d.internal.snapshot.BackupOutlook;
@@ -104,7 +106,7 @@ public final class Monitor implements AutoCloseable {
   private final TimelineStore timeline;
   private final Sampler sampler;
   private final PeerReports peers;
-  private final BackupMonitor backups;
+  private final BackupList backups;
   private final EventRecorder events;
   private final SentAlerts sent;
   private final Alerter alerter;
@@ -116,9 +118,9 @@ public final class Monitor implements AutoCloseable {
 
   private Headline headline = Headline.STARTING;
   private Instant since;
-  private Optional<BackupMonitor.Summary> summary = Optional.empty();
+
   private boolean sampled;
-  private volatile Optional<String> leaderBackupWarning = Optional.empty();
+
   private PlanView plan;
   private long planNanos;
   private WeakReference<Rendered> rendered = new WeakReference<>(null);
@@ -127,16 +129,12 @@ public final class Monitor implements AutoCloseable {
    * The configuration of the monitor.
    *
    * @param version the e2d version
-   * @param backupInterval zero without scheduled backups
-   * @param backupAuto whether incremental backups are enough to meet the backup interval
    * @param alertAfter how long a new state must last before an alert is sent
    * @param alertDeletions whether mass deletions cause alerts
    */
   public record Setup(
       String version,
       NodeFiles files,
-      Duration backupInterval,
-      boolean backupAuto,
       List<Receiver> receivers,
       Duration alertAfter,
       boolean alertDeletions) {}
@@ -162,7 +160,7 @@ public final class Monitor implements AutoCloseable {
     timeline = new TimelineStore(setup.files().history(), writer);
     sampler = new Sampler(sources, calls, timeline, clock, nanos);
     peers = new PeerReports(sources, calls, timeline::add, nanos);
-    backups = new BackupMonitor(setup.backupInterval(), setup.backupAuto(), calls, clock);
+    backups = new BackupList(calls, clock);
     events = new EventRecorder(timeline, peers::share, clock.millis());
     sent = new SentAlerts(setup.files().history().resolve("alerts.json"), writer);
     alerter = new Alerter(setup.receivers(), setup.alertAfter(), sent, calls, nanos);
@@ -194,14 +192,6 @@ public final class Monitor implements AutoCloseable {
     return Stream.of(alerter.warnings(), files.warnings(), sampler.warnings())
         .flatMap(List::stream)
         .toList();
-  }
-
-  /**
-   * Returns a warning if this node is a follower, and the leader's node reports failing backups.
-   * May be called from any thread.
-   */
-  public Optional<String> leaderBackupWarning() {
-    return leaderBackupWarning;
   }
 
   /** Runs one iteration, and returns the delay before the next. */
@@ -249,37 +239,28 @@ public final class Monitor implements AutoCloseable {
    * for the page if one is open and the cluster has been sampled.
    */
   private Optional<Overview.Details> assess(NodeService nodeService, boolean watched) {
-    List<Peer> others =
-        peers.poll(watched || sampled || isAlertPending() || leaderBackupWarning.isPresent());
+    List<Peer> others = peers.poll(watched || sampled || isAlertPending());
 
-    List<HealthProblem> healthProblems = nodeService.healthProblems();
+    NodeStatusView local = nodeService.localStatus();
     sampled =
-        sampler.poll(
-            nodeService, news(nodeService, healthProblems, others), isUnsettled(), loop::wake);
-    // Add the current health problems, because a sample may be a minute old, and a health problem
-    // may delay the next sample.
-    Optional<Sample> sample = sampler.last().map(last -> last.with(healthProblems));
+        sampler.poll(nodeService, news(nodeService, local, others), isUnsettled(), loop::wake);
+    Optional<Sample> sample = sampler.last().map(last -> last.with(local));
     if (sample.isEmpty()) {
       return Optional.empty();
     }
     ClusterState cluster = ClusterState.of(sample.get(), report(sample.get()), others, this::etcd);
-    leaderBackupWarning = cluster.leaderBackupWarning();
-    summary =
-        sources
-            .snapshots()
-            .map(service -> backups.summarize(service, cluster, watched, alerter.hasReceivers()));
+
     boolean proven = arePeersProven();
     List<Peer> trusted = proven ? others : List.of();
     trusted.forEach(peer -> peer.report().alerts().forEach(sent::hear));
-    follow(new Diagnosis(cluster).headline(), trusted);
+    follow(Headline.of(cluster.status()), trusted);
     peers.offer(report(sample.get()));
     List<ExplanationView> healed = events.record(nodeService, cluster, headline, clock.millis());
     if (alerter.hasReceivers()) {
-      ClusterState reported =
+      NodeStatusView reported =
           proven || cluster.isCompanion()
-              ? cluster
-              : ClusterState.withoutWordsOfPeers(
-                  sample.get(), report(sample.get()), others, this::etcd);
+              ? cluster.status()
+              : HealthProblemText.withoutWordsOfPeers(sample.get());
       send(cluster, alerts(reported, trusted), healed, proven);
       deletionAlerts.ifPresent(alerts -> sendDeletions(alerts, cluster, proven));
     }
@@ -344,7 +325,13 @@ public final class Monitor implements AutoCloseable {
                 others.stream().map(Peer::info),
                 sources.gossip().flatMap(Gossip::published).stream())
             .toList();
-    return Overview.Details.of(cluster, plan, summary, outlook, measurements, reachable);
+    return Overview.Details.of(
+        cluster,
+        plan,
+        sources.snapshots().map(backups::summarize),
+        outlook,
+        measurements,
+        reachable);
   }
 
   private Optional<MemberStatus> etcd(String clientUrl) {
@@ -355,10 +342,15 @@ public final class Monitor implements AutoCloseable {
    * Returns a value that is known without a request, and that changes whenever the cluster may have
    * changed.
    */
-  private static Object news(
-      NodeService nodeService, List<HealthProblem> healthProblems, List<Peer> others) {
+  private static Object news(NodeService nodeService, NodeStatusView local, List<Peer> others) {
     List<Object> news = new ArrayList<>(nodeService.explain(1));
-    news.add(HealthProblemText.essence(healthProblems));
+    news.add(HealthProblemText.essence(local.ailments()));
+    news.add(
+        List.of(local.state(), local.leader(), local.paused(), local.backups(), local.reports()));
+    news.add(
+        Notice.concat(local.codedWaits(), local.codedWarnings()).stream()
+            .map(Notice::code)
+            .toList());
     for (Peer peer : others) {
       NodeInfo info = peer.info();
       news.add(
@@ -396,64 +388,50 @@ public final class Monitor implements AutoCloseable {
         sample.status().certificates().stream()
             .sorted(Comparator.comparing(each -> each.isForClient() && each.problem().isEmpty()))
             .toList(),
-        summary.map(BackupMonitor.Summary::failure).orElse(""),
-        summary.map(BackupMonitor.Summary::late).orElse(""),
-        summary.map(BackupMonitor.Summary::proven).orElse(false),
         alerter.hasReceivers(),
         // Share alerts only over secured gossip, because they may contain the names of etcd keys.
         // On unencrypted gossip anybody can request the report, and no node trusts it.
         arePeersProven() ? sent.all() : List.of(),
-        summary.map(BackupMonitor.Summary::reach).orElse(""),
+        sources.snapshots().map(service -> service.state().reach()).orElse(""),
         sources.nodeService().map(NodeService::restores).orElse(List.of()).stream()
             .map(NodeReport.Restoring::of)
-            .toList(),
-        sample.status().warnings().stream()
-            .filter(line -> line.startsWith(DiskReserve.WARNING))
-            .map(line -> line.substring(DiskReserve.WARNING.length()))
-            .findFirst()
-            .orElse(""));
+            .toList());
   }
 
   /**
-   * Returns the current alert of each topic. A backup alert is resolved only if some node has
-   * confirmed that the backups are on time, which a node that has just started cannot do yet.
+   * Returns the current alert of each topic. A backup alert is resolved only if the RPO is known,
+   * which it is not on a node that has just started. A missing first backup is no alert until it is
+   * late.
    */
-  private List<Alert> alerts(ClusterState cluster, List<Peer> trusted) {
-    Upkeep upkeep = new Upkeep(cluster);
-    boolean proven =
-        summary.isEmpty() || !cluster.where(node -> node.report().backupProven()).isEmpty();
-    Optional<Headline> backup =
-        upkeep
-            .lateBackup()
-            .or(() ->
-                Optional.of(Headline.fine("no verified backup is late")).filter(fine -> proven));
+  private List<Alert> alerts(NodeStatusView status, List<Peer> trusted) {
     List<Alert> alerts = new ArrayList<>();
-    if (!ends.explain(cluster, trusted, nanos.getAsLong())) {
-      alerts.add(alert(Alert.CLUSTER, new Diagnosis(cluster).withoutLateBackup(), cluster));
+    Set<Cause> apart = Set.of(Cause.BACKUP_LATE, Cause.BACKUP_PENDING, Cause.CLIENT_CERTIFICATE);
+    Headline cluster =
+        Headline.of(status, cause -> !apart.contains(cause), Headline.members(status));
+    if (!ends.explain(status, cluster, trusted, nanos.getAsLong())) {
+      alerts.add(alert(Alert.CLUSTER, cluster, status));
     }
-    backup
-        .filter(each -> cluster.serves())
-        .ifPresent(each -> alerts.add(alert(Alert.BACKUP, each, cluster)));
-    if (cluster.serves()) {
+    if (!status.members().isEmpty()) {
+      Headline backup = Headline.of(status, Cause.BACKUP_LATE::equals, "no backup is late");
+      if (!backup.isFine() || status.rpoSeconds().isPresent() || sources.snapshots().isEmpty()) {
+        alerts.add(alert(Alert.BACKUP, backup, status));
+      }
       Headline clients =
-          upkeep.clientCertificates().orElse(Headline.fine("no client certificate needs renewal"));
-      alerts.add(alert(Alert.CERTIFICATE, clients, cluster));
+          Headline.of(
+              status, Cause.CLIENT_CERTIFICATE::equals, "no client certificate needs renewal");
+      alerts.add(alert(Alert.CERTIFICATE, clients, status));
     }
     return alerts;
   }
 
-  private Alert alert(String topic, Headline state, ClusterState cluster) {
+  private Alert alert(String topic, Headline state, NodeStatusView status) {
     Map.Entry<String, Instant> begun =
         topics.merge(
             topic,
             Map.entry(state.cause(), clock.instant()),
             (old, now) -> old.getKey().equals(now.getKey()) ? old : now);
-    return state
-        .explainedBy(cluster.assessment())
-        .alert(
-            topic,
-            state.equals(headline) && !state.isFine() ? since : begun.getValue(),
-            cluster.status());
+    return state.alert(
+        topic, state.equals(headline) && !state.isFine() ? since : begun.getValue(), status);
   }
 
   private String changes() {

@@ -43,26 +43,7 @@ record NodeCard(
    */
   record Figures(String version, long revision, Long behind, long size, long inUse, long quota) {}
 
-  boolean isVoter() {
-    return role.equals(LEADER) || role.equals(VOTER);
-  }
-
   boolean answers() {
     return etcd != null;
-  }
-
-  /** Whether this is a member of an externally managed etcd that this node cannot query. */
-  boolean isUnchecked() {
-    return heard && state == null && etcd == null;
-  }
-
-  /**
-   * Returns a copy in which the free text that the node sent is replaced by a hint to run e2d
-   * status on that node.
-   */
-  NodeCard withoutPeerText() {
-    String pointer = "e2d status on " + name + " has the details";
-    return new NodeCard(
-        name, clientUrl, role, self, heard, state, pointer, paused, etcd, report.with(pointer));
   }
 }

@@ -2,7 +2,6 @@ package sh.crit.e2d.web.internal.monitor;
 
 import java.util.List;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.web.internal.alert.SentAlert;
@@ -16,15 +15,10 @@ import sh.crit.e2d.web.internal.history.TimelineEvent;
  * @param cause the cause of the headline on the node's own page
  * @param since when that cause began, in milliseconds since 1970
  * @param certificates the node's own certificates
- * @param backupFailure why the node's last backup failed; empty if it did not
- * @param backupLate how far the newest verified backup is behind; empty unless it is late
- * @param backupProven whether the backup store has shown that the backup is not late, or no backups
- *     are scheduled
  * @param alerting whether the node has receivers for alerts
  * @param alerts the last alerts that any node has sent
  * @param reach how far the node's incremental backups reach; empty if it stores none
  * @param restores the restores that are running on the node
- * @param disk the node's warning that its disk is filling up; empty if there is enough space
  */
 record NodeReport(
     String cause,
@@ -32,17 +26,12 @@ record NodeReport(
     Latency latency,
     ClientLoad load,
     List<CertificateView> certificates,
-    String backupFailure,
-    String backupLate,
-    boolean backupProven,
     boolean alerting,
     List<SentAlert> alerts,
     String reach,
-    List<Restoring> restores,
-    String disk) {
+    List<Restoring> restores) {
   /** The report of a node that has not answered, or whose e2d version has no status page. */
-  static final NodeReport NONE =
-      new NodeReport("", 0, null, null, null, "", "", false, false, null, "", null, "");
+  static final NodeReport NONE = new NodeReport("", 0, null, null, null, false, null, "", null);
 
   private static final int MAX_LIST = 8;
 
@@ -51,12 +40,10 @@ record NodeReport(
     latency = latency == null ? Latency.UNKNOWN : latency;
     load = load == null ? ClientLoad.UNKNOWN : load;
     certificates = bounded(certificates).stream().map(NodeReport::whole).toList();
-    backupFailure = TimelineEvent.cut(backupFailure);
-    backupLate = TimelineEvent.cut(backupLate);
+
     alerts = bounded(alerts);
     reach = TimelineEvent.cut(reach);
     restores = bounded(restores);
-    disk = TimelineEvent.cut(disk);
   }
 
   /**
@@ -72,29 +59,6 @@ record NodeReport(
     static Restoring of(RestoreView view) {
       return new Restoring(view.percent(), view.summary(), !view.to().isEmpty());
     }
-  }
-
-  /** Returns a copy in which each problem is replaced by the given text. */
-  NodeReport with(String text) {
-    UnaryOperator<String> instead = problem -> problem.isEmpty() ? "" : text;
-    return new NodeReport(
-        "",
-        0,
-        latency,
-        load,
-        certificates.stream()
-            .map(each ->
-                new CertificateView(
-                    "", "", "", "", "", instead.apply(each.problem()), each.usable()))
-            .toList(),
-        instead.apply(backupFailure),
-        backupLate.isEmpty() ? "" : "the backups are late; " + text,
-        backupProven,
-        alerting,
-        List.of(),
-        "",
-        List.of(),
-        instead.apply(disk));
   }
 
   static <T> List<T> bounded(List<T> items) {

@@ -9,6 +9,7 @@ import sh.crit.e2d.internal.cluster.Measurements;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.crypto.ClientCertificateView;
 import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.internal.health.Triage;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.keyspace.MassDeletionView;
 import sh.crit.e2d.internal.node.Assessment;
@@ -85,7 +86,7 @@ record Overview(
       String etcdProgram,
       String upgrade,
       PlanView plan,
-      BackupMonitor.Summary backups,
+      BackupList.Summary backups,
       BackupOutlook.Restorable restorable,
       BackupOutlook.Traffic traffic,
       StandbyView standby,
@@ -98,7 +99,7 @@ record Overview(
     static Details of(
         ClusterState cluster,
         PlanView plan,
-        Optional<BackupMonitor.Summary> backups,
+        Optional<BackupList.Summary> backups,
         BackupOutlook outlook,
         Map<String, Measurements> measurements,
         List<NodeInfo> reachable) {
@@ -110,7 +111,7 @@ record Overview(
           status.clusterId(),
           status.requiredClusterSize(),
           cluster.nodes(),
-          cluster.assessment(),
+          Triage.judge(status).assessment(),
           status.codedWaits().stream().map(Notice::line).toList(),
           status.codedWarnings().stream().map(Notice::line).toList(),
           cluster.isCompanion() ? "" : status.etcdVersion(),

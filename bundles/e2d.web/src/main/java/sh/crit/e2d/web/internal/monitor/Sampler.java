@@ -13,7 +13,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.MemberView;
-import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
@@ -86,8 +85,13 @@ final class Sampler {
    * @param members the members; without a quorum, the last known member list
    */
   record Sample(NodeStatusView status, List<MemberView> members) {
-    Sample with(List<HealthProblem> healthProblems) {
-      return new Sample(status.withHealthProblems(healthProblems), members);
+    /** Adds what is known without a request, because a sample may be a minute old. */
+    Sample with(NodeStatusView local) {
+      Optional<Long> rpo =
+          local.clusterId().equals(status.clusterId()) ? local.rpoSeconds() : Optional.empty();
+      return new Sample(
+          status.withHealthProblems(local.ailments()).with(local.backups(), rpo, local.reports()),
+          members);
     }
   }
 

@@ -4,6 +4,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import sh.crit.e2d.api.service.MemberView;
+import sh.crit.e2d.internal.health.Cause;
+import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.web.internal.monitor.PeerReports.Peer;
 
 /**
@@ -24,18 +27,22 @@ final class TerminationNotices {
    * Records the current state, and returns whether the replacement of a machine explains the
    * cluster's problem.
    *
+   * @param state the headline for the alert
    * @param peers the authenticated peers
    */
-  boolean explain(ClusterState cluster, List<Peer> peers, long now) {
+  boolean explain(NodeStatusView status, Headline state, List<Peer> peers, long now) {
     note(peers, now);
-    Headline state = new Diagnosis(cluster).withoutLateBackup();
+
     troubledSince = troubled ? troubledSince : now;
     troubled = !state.isFine();
-    int serving = cluster.where(node -> node.isVoter() && node.answers()).size();
+    long serving =
+        status.members().stream()
+            .filter(each -> each.role() != MemberView.Role.LEARNER && each.answers())
+            .count();
     // Limit the total duration of the problem, so that a platform that keeps launching and
     // terminating machines cannot suppress the alert forever.
     return now - troubledSince < GRACE_NANOS
-        && serving >= cluster.status().requiredClusterSize() - 1
+        && serving >= status.requiredClusterSize() - 1
         && ending.entrySet().stream()
             .anyMatch(end -> now - end.getValue() < GRACE_NANOS && isCausedBy(end.getKey(), state));
   }
@@ -56,7 +63,7 @@ final class TerminationNotices {
    * if its volume is kept, stays a member and becomes unreachable.
    */
   private static boolean isCausedBy(String node, Headline state) {
-    return state.cause().equals(Diagnosis.VOTERS_MISSING)
-        || state.cause().equals(Diagnosis.MEMBER_LOST + " " + node);
+    return state.cause().equals(Cause.VOTERS_MISSING.code())
+        || state.cause().equals(Cause.MEMBER_LOST.code() + " " + node);
   }
 }

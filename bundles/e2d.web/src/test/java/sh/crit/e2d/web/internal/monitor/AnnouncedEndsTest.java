@@ -7,14 +7,19 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import sh.crit.e2d.internal.cluster.MachineInfo.Tenure;
+import sh.crit.e2d.internal.node.NodeStatusView;
 
 class AnnouncedEndsTest {
   private final SampleCluster cluster = new SampleCluster();
   private final TerminationNotices ends = new TerminationNotices();
 
   private boolean isHeldBack(int minute) {
+    NodeStatusView status = cluster.state().status();
     return ends.explain(
-        cluster.state(), List.copyOf(cluster.peers.values()), Duration.ofMinutes(minute).toNanos());
+        status,
+        Headline.of(status),
+        List.copyOf(cluster.peers.values()),
+        Duration.ofMinutes(minute).toNanos());
   }
 
   @Test

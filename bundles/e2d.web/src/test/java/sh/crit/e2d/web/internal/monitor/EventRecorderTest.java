@@ -16,7 +16,7 @@ class EventRecorderTest {
   private long now = System.currentTimeMillis();
 
   private void look(EventRecorder recorder) {
-    recorder.record(new FakeSources(), cluster.state(), Headline.fine("well"), now++);
+    recorder.record(new FakeSources(), cluster.state(), Headline.STARTING, now++);
   }
 
   @Test

@@ -35,6 +35,7 @@ import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.web.internal.FakeSources;
 import sh.crit.e2d.web.internal.alert.Alert;
 import sh.crit.e2d.web.internal.alert.SentAlert;
@@ -79,14 +80,7 @@ class MonitorTest implements GossipStub, QuestionsStub {
     monitor =
         new Monitor(
             sources,
-            new Monitor.Setup(
-                "1",
-                new NodeFiles(dir),
-                Duration.ZERO,
-                false,
-                List.of(webhook),
-                Duration.ZERO,
-                true),
+            new Monitor.Setup("1", new NodeFiles(dir), List.of(webhook), Duration.ZERO, true),
             InstantSource.system(),
             System::nanoTime);
     monitor.start();
@@ -113,14 +107,13 @@ class MonitorTest implements GossipStub, QuestionsStub {
         List.of(
             claim(Alert.CLUSTER, "member-sick n3; member-lost n2"),
             claim(Alert.BACKUP, "backup-late"));
-    start(
-        new NodeReport(
-            "", 0, null, null, null, "forged", "forged", false, true, claims, "", null, ""));
+    sources.reports = List.of(new NodeStatusView.Report("n3", "backup-late"));
+    start(new NodeReport("", 0, null, null, null, true, claims, "forged", null));
 
     await().atMost(LONG).until(() -> received.size() == 2);
 
     assertTrue(received.toString().contains("n2 is unreachable"), received.toString());
-    assertTrue(received.toString().contains("e2d status on n3"), received.toString());
+    assertTrue(received.toString().contains("Run the command on n3"), received.toString());
     assertTrue(received.toString().contains("n3 has an etcd that hangs"), received.toString());
     assertFalse(received.toString().contains("forged"), received.toString());
   }

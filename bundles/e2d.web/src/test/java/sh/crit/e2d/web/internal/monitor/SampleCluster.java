@@ -1,11 +1,11 @@
 package sh.crit.e2d.web.internal.monitor;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.api.model.Stance;
 import sh.crit.e2d.api.service.MemberView;
@@ -15,6 +15,7 @@ import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.web.internal.FakeSources;
@@ -27,8 +28,9 @@ final class SampleCluster {
   String clusterId = "c1";
   NodeStatus state = NodeStatus.RUNNING;
   NodeReport own = NodeReport.NONE;
-  List<String> warnings = List.of();
-  List<String> alarms = List.of();
+  List<Notice> warnings = List.of();
+  List<Notice> alarms = List.of();
+  List<NodeStatusView.Report> reports = List.of();
   Optional<StandbyView> standby = Optional.empty();
   long revision = 10;
   List<HealthProblem> healthProblems = List.of();
@@ -122,8 +124,19 @@ final class SampleCluster {
     List<MemberView> listed =
         members.entrySet().stream()
             .map(each ->
-                FakeSources.member(each.getKey(), "n" + each.getKey(), each.getValue(), revision))
+                FakeSources.member(
+                    each.getKey(),
+                    "n" + each.getKey(),
+                    each.getValue(),
+                    etcds.containsKey(each.getKey()) ? revision : 0))
             .toList();
+    List<Notice> all = new ArrayList<>(Notice.concat(alarms, warnings));
+    if (!listed.stream().allMatch(MemberView::answers)) {
+      all.add(WarningCode.MEMBER_UNREACHABLE.of("not answering"));
+    }
+    if (listed.size() < 3) {
+      all.add(WarningCode.MEMBERS_MISSING.of("too few voters"));
+    }
     NodeStatusView status =
         new NodeStatusView(
             "n1",
@@ -132,7 +145,7 @@ final class SampleCluster {
             clusterId,
             3,
             listed,
-            "",
+            "n2",
             "3.5.30",
             1,
             false,
@@ -144,18 +157,20 @@ final class SampleCluster {
             List.of(),
             Optional.empty(),
             List.of(),
-            List.of("n2"),
-            Stream.concat(alarms.stream(), warnings.stream()).toList(),
-            alarms,
+            List.of(),
+            Notice.messages(all),
+            Notice.messages(alarms),
             Optional.empty(),
             List.of(),
             List.of(),
             Optional.empty(),
-            WarningCode.OTHER.all(List.of("n2")),
-            WarningCode.OTHER.all(Stream.concat(alarms.stream(), warnings.stream()).toList()),
-            NodeStatusView.BackupHealth.PENDING);
+            List.of(),
+            all,
+            NodeStatusView.BackupHealth.OK,
+            Optional.of(0L),
+            reports);
     return ClusterState.of(
-        new Sampler.Sample(status.with(standby), listed).with(healthProblems),
+        new Sampler.Sample(status.with(standby).withHealthProblems(healthProblems), listed),
         own,
         List.copyOf(peers.values()),
         url -> Optional.ofNullable(etcds.get(url.charAt("http://127.0.0.".length()) - '0')));

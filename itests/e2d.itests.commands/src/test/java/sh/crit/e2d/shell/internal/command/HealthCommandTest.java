@@ -43,6 +43,7 @@ class HealthCommandTest {
         """
         alpha is healthy
         1e5 is unhealthy
+        condition      Unavailable
         gamma cannot be reached; last heard 40 s ago
 
         NODE   CHECK   RESULT  DETAIL
@@ -73,7 +74,10 @@ class HealthCommandTest {
             "condition": "",
             "writes": "",
             "data": "",
-            "action": ""
+            "action": "",
+            "cause": "",
+            "problem": "",
+            "rpo": ""
           },
           "pending": []
         }\

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import sh.crit.e2d.internal.node.NodeStatusView.BackupHealth;
+import sh.crit.e2d.internal.node.NodeStatusView.Report;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.RestoreView;
 import sh.crit.e2d.internal.snapshot.RestoreView.Phase;
@@ -30,6 +32,10 @@ class JsonTest {
         golden("status.json"),
         Json.of(
                 SampleViews.running()
+                    .with(
+                        BackupHealth.OK,
+                        Optional.of(8L),
+                        List.of(new Report("beta", "disk-filling")))
                     .withHealthProblems(List.of(SampleViews.SLOW))
                     .withRestores(
                         List.of(

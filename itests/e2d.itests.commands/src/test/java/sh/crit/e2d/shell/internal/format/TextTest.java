@@ -22,9 +22,9 @@ import sh.crit.e2d.core.internal.command.StatusText;
 import sh.crit.e2d.core.internal.osgi.NodeHealthView;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.node.Assessment;
-import sh.crit.e2d.internal.node.EffectiveConfiguration;
 import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.node.NodeStatusView.BackupHealth;
 import sh.crit.e2d.internal.operation.OperationView;
 import sh.crit.e2d.internal.operation.Operations;
 import sh.crit.e2d.internal.snapshot.RestoreView;
@@ -253,8 +253,7 @@ class TextTest {
   void statusSaysUpToWhenWritesAreStored() {
     TextLayout screen = TextLayout.PLAIN.at(Instant.parse("2026-01-02T03:06:10Z"));
     String text =
-        StatusText.of(
-            SampleViews.running(), "", "", () -> fail("the store is asked"), NO_ETCD, screen);
+        StatusText.of(SampleViews.running(), () -> fail("the store is asked"), NO_ETCD, screen);
 
     assertTrue(text.contains("server until 2026-03-02T03:04:05Z (in 58 days)\n"), text);
     assertTrue(text.contains("revision 4700, as of 2026-01-02T03:04:05Z (2 min ago)\n"), text);
@@ -262,51 +261,27 @@ class TextTest {
     NodeStatusView later =
         SampleViews.running(
             new NodeStatusView.SnapshotView(4700, "2026-01-02T03:04:05.051227432Z", true, 4711));
-    text =
-        StatusText.of(later, later.clusterId(), "", () -> "2026-01-02T03:06:05Z", NO_ETCD, screen);
+    text = StatusText.of(later, () -> "2026-01-02T03:06:05Z", NO_ETCD, screen);
     assertTrue(text.contains("revision 4700, 2026-01-02T03:04:05Z (2 min ago), verified"), text);
     assertTrue(text.contains("revision 4711, as of 2026-01-02T03:06:05Z (5 s ago)\n"), text);
-    assertFalse(
-        StatusText.of(later, "", "may hold wrong data", () -> "", NO_ETCD, screen)
-            .contains("at least up to"));
+    List<NodeStatusView.Report> wrong =
+        List.of(new NodeStatusView.Report("beta", "data-differs-in-backup"));
     assertTrue(
-        StatusText.of(later, "f0", "", () -> "", NO_ETCD, screen).contains("of another cluster"));
+        status(later.with(BackupHealth.OK, Optional.empty(), wrong), screen)
+            .contains("nothing for certain"));
+    assertTrue(
+        status(later.with(BackupHealth.PENDING, Optional.empty(), List.of()), screen)
+            .contains("of another cluster"));
     assertTrue(status(later, screen).contains("at least up to revision 4711\n"));
   }
 
   @Test
   void statusAdvisesAnUpgradeOnlyToAnEtcdThatComesWithE2d() {
     Function<String, String> beside =
-        other ->
-            StatusText.of(SampleViews.running(), "", "", () -> "", other::equals, TextLayout.PLAIN);
+        other -> StatusText.of(SampleViews.running(), () -> "", other::equals, TextLayout.PLAIN);
 
     assertTrue(beside.apply("3.6").contains("3.5.30, pid 4242; no longer supported, see docs"));
     assertTrue(beside.apply("3.5").contains("3.5.30, pid 4242\n"));
-  }
-
-  @Test
-  void writesAreNotSafeInAStoreThatTheFileLacks() {
-    var backup = SampleViews.running().lastSnapshot().orElseThrow();
-    String unsaved = EffectiveConfiguration.UNSAVED;
-
-    assertTrue(
-        StatusText.of(
-                SampleViews.running(backup, unsaved + "zone, snapshot.file; keep it"),
-                "",
-                "",
-                () -> "",
-                NO_ETCD,
-                TextLayout.PLAIN)
-            .contains("backed up      nothing for certain"));
-    assertTrue(
-        StatusText.of(
-                SampleViews.running(backup, unsaved + "zone; keep it"),
-                "",
-                "",
-                () -> "",
-                NO_ETCD,
-                TextLayout.PLAIN)
-            .contains("backed up      writes at least"));
   }
 
   @Test
@@ -321,7 +296,7 @@ class TextTest {
   }
 
   @Test
-  void theMostUrgentHealthProblemIsOnTopAndOnlyALostQuorumPrecedesIt() {
+  void healthProblemsFollowTheStateWithTheirRemedies() {
     List<HealthProblem> healthProblems =
         List.of(
             SampleViews.SLOW,
@@ -329,19 +304,15 @@ class TextTest {
                 "beta", HealthProblem.Cause.CLOCK_SKEW, "the clock of beta is ahead", "set it"));
     assertEquals(
         List.of(
-            "problem        the disk of alpha is slow",
-            "remedy         replace it",
             "node           alpha",
             "state          running: voting member of a cluster with quorum",
-            "other problems",
+            "unhealthy",
+            "  - the disk of alpha is slow; replace it",
             "  - the clock of beta is ahead; set it"),
         status(SampleViews.running().withHealthProblems(healthProblems), TextLayout.PLAIN)
             .lines()
-            .limit(6)
+            .limit(5)
             .toList());
-    String lost =
-        status(SampleViews.waiting().withHealthProblems(healthProblems), TextLayout.PLAIN);
-    assertTrue(lost.startsWith("problem        this node sees no quorum; the disk of alpha"), lost);
   }
 
   @Test
@@ -379,14 +350,15 @@ class TextTest {
   @Test
   void theStatusBeginsWithItsMeaningAndSaysThatThereAreNoBackups() {
     NodeStatusView view =
-        SampleViews.waiting().withBackups(NodeStatusView.BackupHealth.NOT_CONFIGURED);
-    String text = StatusText.of(view, "", "", () -> "", NO_ETCD, TextLayout.PLAIN);
-    assertTrue(text.startsWith("condition      Unavailable\nwrites         not "), text);
+        SampleViews.waiting().with(BackupHealth.NOT_CONFIGURED, Optional.empty(), List.of());
+    String text = StatusText.of(view, () -> "", NO_ETCD, TextLayout.PLAIN);
+    assertTrue(
+        text.startsWith("condition      Unavailable\ncause          this node sees no "), text);
     assertTrue(text.endsWith("last backup    none: no backups are configured"), text);
   }
 
   /** The details, which follow the assessment. */
   private static String status(NodeStatusView view, TextLayout screen) {
-    return StatusText.of(view, "", "", () -> "", NO_ETCD, screen).split("\n\n", 2)[1];
+    return StatusText.of(view, () -> "", NO_ETCD, screen).split("\n\n", 2)[1];
   }
 }

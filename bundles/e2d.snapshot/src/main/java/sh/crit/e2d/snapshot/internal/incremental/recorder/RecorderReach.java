@@ -2,6 +2,7 @@ package sh.crit.e2d.snapshot.internal.incremental.recorder;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /**
  * The revision that a recorder has stored, and the revision that other threads are waiting for.
@@ -10,6 +11,12 @@ import java.util.concurrent.TimeUnit;
 public final class RecorderReach {
   private volatile long wanted;
   private long stored;
+  private volatile LongConsumer listener = revision -> {};
+
+  /** Sets the listener that receives the revision that the store is known to reach. */
+  public void onStored(LongConsumer next) {
+    listener = next;
+  }
 
   void want(long revision) {
     wanted = revision;
@@ -23,6 +30,9 @@ public final class RecorderReach {
   synchronized void reached(long revision) {
     stored = revision;
     notifyAll();
+    if (revision > 0) {
+      listener.accept(revision);
+    }
   }
 
   /** Returns the last revision that the recorder has stored; 0 while it is not recording. */
