@@ -239,7 +239,7 @@ export function showBackups(details, directory) {
   summary = details.backups;
   restorable = details.restorable;
   traffic = details.traffic;
-  const recorder = details.nodes.find((node) => node.report.reach );
+  const recorder = details.nodes.find((node) => node.report.reach);
   reach = summary?.reach || (recorder?.report.reach ?? "");
   showSummary();
   showRestore();

@@ -29,7 +29,13 @@ function item(deletion) {
     el(
       "div",
       {},
-      el("strong", {}, count(keys, "key"), scope !== "all" && ` of the ${scope} ${name}`, !ended && ", so far"),
+      el(
+        "strong",
+        {},
+        count(keys, "key"),
+        scope !== "all" && ` of the ${scope} ${name}`,
+        ended ? " deleted" : " deleted so far",
+      ),
       el("p", {}, `${dateTime(from)} to ${end} UTC, `, age(to)),
     ),
     remedy(deletion),

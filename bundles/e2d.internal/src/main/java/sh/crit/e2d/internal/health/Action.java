@@ -24,8 +24,9 @@ public enum Action {
   /** Missing members may be in a planned restart that this node does not know of yet. */
   START_MEMBERS("if members stay missing, start or replace them, or fix the network to them"),
   START_NODE("start e2d on %s, or fix the network to its gossip port"),
+  END_PAUSE("run e2d resume on %s when your maintenance is finished"),
   CHOOSE_CLUSTER("decide which cluster to keep, and stop the other one"),
-  FIX_BACKUPS("fix the backups; e2d status and e2d snapshot status on %s show the error"),
+  FIX_BACKUPS("fix the backups; the warnings of %s give the error"),
   BACK_UP("if e2d does not take a backup soon, run e2d snapshot, which shows why it fails");
 
   final String text;

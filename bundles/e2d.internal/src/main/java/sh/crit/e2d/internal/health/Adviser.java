@@ -105,10 +105,11 @@ record Adviser(Facts facts, Writes writes, List<Problem> problems) {
         codes(facts.status().codedWarnings().stream().filter(problem.cause()::isShownBy).toList());
     return switch (problem.cause()) {
       case SPLIT_BRAIN -> new Advice(Action.CHOOSE_CLUSTER);
-      case NO_QUORUM, MEMBER_LOST, VOTERS_MISSING ->
+      case QUORUM_UNKNOWN, MEMBER_LOST, VOTERS_MISSING ->
           lost.size() == 1 && lost.getFirst().stance().equals(Optional.of(Stance.PAUSED))
               ? new Advice(Action.RESUME, lost.getFirst().name())
               : new Advice(facts.isCompanion() ? Action.REPAIR_FOREIGN : Action.START_MEMBERS);
+      case PAUSED -> new Advice(Action.END_PAUSE, problem.nodes().isEmpty() ? "that node" : nodes);
       case NODE_SILENT -> new Advice(Action.START_NODE, nodes);
       case BACKUP_FAILING, BACKUP_UNUSABLE, WRONG_BACKUP -> new Advice(Action.FIX_BACKUPS, nodes);
       case BACKUP_LATE, BACKUP_PENDING -> new Advice(Action.BACK_UP);

@@ -16,6 +16,7 @@ public enum Cause {
   STARTING("starting", "e2d is starting on this node"),
   FORMING("forming", "the nodes are bootstrapping or restoring the cluster"),
   NO_QUORUM("no-quorum", "this node sees no quorum"),
+  QUORUM_UNKNOWN("no-quorum", "this node cannot confirm the quorum"),
   SPLIT_BRAIN("split-brain", "there are two clusters", WarningCode.SPLIT_BRAIN),
   DATA_DIFFERS("data-differs", "the members have different data", WarningCode.DATA_INCONSISTENT),
   MEMBER_SICK("member-sick", "%s %s unhealthy"),
@@ -42,8 +43,12 @@ public enum Cause {
   NODE_FAULT(
       "node-fault", "e2d on %s has a fault", WarningCode.TASK_FAILED, WarningCode.FILES_MISSING),
   PAUSED("paused", "%s %s paused", WarningCode.NODE_INACTIVE),
-  BACKUP_INCOMPLETE("backup-incomplete", "backups are incomplete", WarningCode.BACKUP_INCOMPLETE),
-  BACKUP_LATE("backup-late", "writes have waited too long for a backup"),
+  BACKUP_INCOMPLETE(
+      "backup-incomplete",
+      "backups are incomplete or damaged",
+      WarningCode.BACKUP_INCOMPLETE,
+      WarningCode.BACKUP_UNUSABLE),
+  BACKUP_LATE("backup-late", "backups are late"),
   CLIENT_CERTIFICATE(
       "client-certificate", "a client certificate needs renewal", WarningCode.CLIENT_CERTIFICATE),
   BACKUP_PENDING("backup-pending", "no backup of this cluster is known yet");

@@ -60,7 +60,7 @@ public record Judgement(
       case NOT_CONFIGURED -> "no backups are configured";
       case PENDING -> "this node knows no backup of this cluster yet";
       case FAILING -> "backups are failing or cannot be relied on";
-      case OK -> "a backup exists, which may lack the latest writes";
+      case OK -> "a backup exists";
     };
   }
 
@@ -68,7 +68,8 @@ public record Judgement(
     if (rpoSeconds.isPresent()) {
       return rpoSeconds.get() == 0
           ? "0 s: all writes are backed up"
-          : HumanText.seconds(rpoSeconds.get()) + ": newer writes are not backed up yet";
+          : HumanText.seconds(rpoSeconds.get())
+              + ": the age of the oldest write that is not backed up";
     }
     return switch (backups) {
       case NOT_CONFIGURED -> "unlimited: no backups are configured";

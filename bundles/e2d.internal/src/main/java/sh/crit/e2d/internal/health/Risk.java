@@ -8,7 +8,8 @@ public enum Risk {
   STORELESS("intact and replicated; %s"),
   FEWER_REPLICAS("intact, with fewer replicas than intended; %s"),
   BACKUPS("intact, but at risk if all members are lost: %s"),
-  INCOMPLETE_BACKUPS("intact, but at risk if all members are lost: the backups are incomplete"),
+  INCOMPLETE_BACKUPS(
+      "intact, but at risk if all members are lost: backups are incomplete or damaged"),
   LEADER_SILENT(
       "intact, but at risk if all members are lost: the leader's e2d, which backs up new writes, is unreachable"),
   STANDBY_BEHIND("at risk in a failover: this copy may lack the primary's latest writes"),

@@ -36,6 +36,8 @@ public final class Triage {
   }
 
   /**
+   * Judges a status together with a later fact.
+   *
    * @param readFailed whether a linearizable read through this node has failed since the status
    */
   public static Judgement judge(NodeStatusView status, boolean readFailed) {
@@ -104,7 +106,11 @@ public final class Triage {
           default ->
               facts.is(NodeStatus.STARTING) || facts.isUnread()
                   ? Optional.of(Cause.STARTING)
-                  : Optional.of(Cause.NO_QUORUM).filter(any -> !facts.is(NodeStatus.REFUSED));
+                  : Optional.of(
+                          writes.condition == ClusterCondition.UNAVAILABLE
+                              ? Cause.NO_QUORUM
+                              : Cause.QUORUM_UNKNOWN)
+                      .filter(any -> !facts.is(NodeStatus.REFUSED));
         };
     outage.ifPresent(cause -> problems.add(Problem.of(cause, List.of())));
   }

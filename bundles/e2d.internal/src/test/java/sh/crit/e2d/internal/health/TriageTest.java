@@ -128,8 +128,8 @@ class TriageTest {
   @ParameterizedTest
   @CsvSource({
     "up rpo=0, 0 s: all writes are backed up",
-    "up rpo=7, 7 s: newer writes are not backed up yet",
-    "up rpo=70 n2:backup-failing, 70 s: newer writes are not backed up yet",
+    "up rpo=7, 7 s: the age of the oldest write that is not backed up",
+    "up rpo=70 n2:backup-failing, 70 s: the age of the oldest write that is not backed up",
     "up rpo=0 n2:backup-failing, unknown: backups are failing or cannot be relied on",
     "up rpo=7 !store-conflict, unknown: backups are failing or cannot be relied on",
     "rpo=0, unknown: this node cannot compare the backups with the cluster",

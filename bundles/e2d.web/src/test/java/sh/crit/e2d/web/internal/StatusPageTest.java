@@ -219,7 +219,7 @@ class StatusPageTest {
 
   @Test
   void theRpoIsOnTopAndAFailingStoreQualifiesTheRestoreCommand() {
-    browser.awaitText("#assessment", "7 s: newer writes are not backed up yet");
+    browser.awaitText("#assessment", "7 s: the age of the oldest write that is not backed up");
     assertFalse(browser.text("#restore-commands").contains("later writes"));
 
     sources.store.state =

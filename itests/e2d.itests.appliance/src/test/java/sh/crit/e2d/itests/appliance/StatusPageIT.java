@@ -2,6 +2,7 @@ package sh.crit.e2d.itests.appliance;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -132,7 +133,7 @@ class StatusPageIT {
 
   @Test
   @Order(2)
-  void aKilledLeaderIsTheFirstNewsAndIsSentOnce() {
+  void aKilledLeaderIsNoOutageOfAllAndIsSentOnce() {
     witness = follower();
     browser.driver.get(address(witness, "url"));
     // The next test needs the events of n3, which the witness can only fetch while n3 runs.
@@ -142,15 +143,15 @@ class StatusPageIT {
     awaitResolution();
     alerts.clear();
     browser.driver.executeScript(
-        "const sentence = document.getElementById('sentence');"
-            + " new MutationObserver(() => { if (!sentence.textContent.startsWith('Healthy')) window.told ??= sentence.textContent })"
-            + ".observe(sentence, {childList: true})");
+        "const head = document.getElementById('headline'); window.told = '';"
+            + " new MutationObserver(() => { told += head.textContent })"
+            + ".observe(head, {childList: true, subtree: true})");
 
     leader.powerOff();
 
     browser.awaitText("#sentence", name + " is unreachable; ");
     String told = (String) browser.driver.executeScript("return told");
-    assertTrue(told.contains(name), told);
+    assertFalse(told.contains("whole cluster is down"), told);
     await().until(() -> !alerts.isEmpty());
     leader.run();
     browser.awaitText("#sentence", "Healthy");

@@ -155,7 +155,7 @@ class StoreOutageIT {
     assertEquals(written, metrics.contains("e2d_backup_rpo_seconds"));
     browser.driver.get(pages.get(node));
     browser.awaitText(
-        "#assessment", written ? "newer writes are not backed up" : "unknown: backups");
+        "#assessment", written ? "oldest write that is not backed up" : "unknown: backups");
     assertTrue(browser.driver.getTitle().startsWith("Degraded"), browser.driver.getTitle());
     assertFalse(browser.text("main").contains("writes are backed up"), browser.text("main"));
   }

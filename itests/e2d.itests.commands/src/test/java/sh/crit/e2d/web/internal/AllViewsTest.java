@@ -68,7 +68,8 @@ class AllViewsTest {
 
       assertTrue(text.startsWith("condition      " + json.condition() + "\n"), facts);
       assertTrue(Stream.of(json.writes(), json.data(), json.rpo()).allMatch(text::contains), facts);
-      assertTrue(page.summary().startsWith(json.condition() + ": " + json.problem()), facts);
+      assertTrue(page.summary().startsWith(json.condition() + ": "), facts);
+      assertTrue(page.cause().startsWith(json.cause()), facts);
       assertTrue(
           metrics.contains("e2d_condition{condition=\"" + ClusterCondition.of(json) + "\"} 1.0"),
           facts);

@@ -35,7 +35,10 @@ public final class BackupReport {
       WarningCode.BACKUP_FAILED.of(
           "the leader's node reports that backups are failing; run e2d status there");
 
-  /** How long a node that has started waits for a better bound than the newest backup's time. */
+  /**
+   * How long a node that has started waits for its backup service, and for a close bound of the
+   * RPO.
+   */
   private static final Duration SETTLING = Duration.ofMinutes(1);
 
   private final BooleanSupplier configured;
@@ -46,6 +49,7 @@ public final class BackupReport {
   private volatile boolean leaderFails;
   private RpoTracker tracker = new RpoTracker();
   private String cluster = "";
+  private long servedNanos;
 
   /**
    * @param snapshots the backup service; empty while no OSGi bundle provides it
@@ -59,6 +63,7 @@ public final class BackupReport {
     this.configured = configured;
     this.snapshots = snapshots;
     this.nanos = nanos;
+    this.servedNanos = nanos.getAsLong();
   }
 
   /**
@@ -79,15 +84,17 @@ public final class BackupReport {
     }
   }
 
-  /** Takes the other nodes' facts, and makes this node look for the leader's newest backup. */
+  /**
+   * Takes the other nodes' facts, and makes this node look for the backups that are new to them.
+   */
   void heard(Map<String, Received> facts, String leader) {
+    List<String> known = peers.values().stream().map(its -> its.facts().backup()).toList();
     peers = facts;
-    Optional<OfNode> ofLeader = Optional.ofNullable(facts.get(leader)).map(Received::facts);
-    leaderFails = ofLeader.filter(its -> fails(its.causes())).isPresent();
-    ofLeader
-        .map(OfNode::backup)
-        .filter(id -> !id.isEmpty())
-        .ifPresent(id -> snapshots.get().ifPresent(service -> service.noteBackup(id)));
+    leaderFails = facts.containsKey(leader) && fails(facts.get(leader).facts().causes());
+    facts.values().stream()
+        .map(its -> its.facts().backup())
+        .filter(id -> !id.isEmpty() && !known.contains(id))
+        .forEach(id -> snapshots.get().ifPresent(service -> service.noteBackup(id)));
   }
 
   private static boolean fails(List<String> causes) {
@@ -139,7 +146,7 @@ public final class BackupReport {
           switch (cause) {
             case REFUSED -> status.state() == NodeStatus.REFUSED;
             case BACKUP_UNUSABLE -> newest.filter(b -> !b.problem().isEmpty()).isPresent();
-            case BACKUP_LATE -> state.filter(its -> isLate(its, status)).isPresent();
+            case BACKUP_FAILING -> isServiceGone(state.isPresent());
             default -> false;
           };
       if (!causes.contains(cause) && (found || warnings.stream().anyMatch(cause::isShownBy))) {
@@ -148,16 +155,31 @@ public final class BackupReport {
     }
     newest = newest.filter(any -> causes.stream().noneMatch(Cause::discreditsBackups));
     long changes = snapshots.get().map(Snapshots::changesRevision).orElse(0L);
+    long reach = newest.map(b -> Math.max(b.revision(), changes)).orElse(0L);
+    if (state.filter(its -> isLate(its, status, reach)).isPresent()) {
+      causes.add(Cause.BACKUP_LATE);
+    }
+    Optional<Map.Entry<Long, Long>> covered = lastCovered(status.clusterId(), reach);
     return new OfNode(
         causes.stream().map(Cause::code).toList(),
         status.clusterId(),
         newest.map(BackupView::id).orElse(""),
-        newest.map(b -> Math.max(b.revision(), changes)).orElse(0L),
-        sinceComplete(status.clusterId()).map(Duration::toMillis).orElse(-1L));
+        reach,
+        covered.map(Map.Entry::getKey).orElse(0L),
+        covered
+            .map(last -> Math.ceilDiv(nanos.getAsLong() - last.getValue(), 1_000_000))
+            .orElse(0L));
+  }
+
+  /** The service is briefly missing during a start, and after a change of the configuration. */
+  private synchronized boolean isServiceGone(boolean present) {
+    long now = nanos.getAsLong();
+    servedNanos = present || !configured.getAsBoolean() ? now : servedNanos;
+    return now - servedNanos > SETTLING.toNanos();
   }
 
   /** Only the node that takes the backups knows their current reach. */
-  private synchronized boolean isLate(Snapshots.State state, NodeStatusView status) {
+  private synchronized boolean isLate(Snapshots.State state, NodeStatusView status, long reach) {
     boolean inCharge =
         status
             .companion()
@@ -166,11 +188,11 @@ public final class BackupReport {
     return !state.changesOverdue().isEmpty()
         || (inCharge
             && state.promise().isPositive()
-            && tracker.waited(nanos.getAsLong()).compareTo(state.promise()) > 0);
+            && tracker.waited(reach, nanos.getAsLong()).compareTo(state.promise()) > 0);
   }
 
-  private synchronized Optional<Duration> sinceComplete(String clusterId) {
-    return tracker.sinceComplete(nanos.getAsLong()).filter(any -> clusterId.equals(cluster));
+  private synchronized Optional<Map.Entry<Long, Long>> lastCovered(String clusterId, long reach) {
+    return tracker.lastCovered(reach).filter(any -> clusterId.equals(cluster));
   }
 
   /** Adds the state of the backups, the RPO and the nodes' problems to a status. */
@@ -212,17 +234,19 @@ public final class BackupReport {
       if (!clusterId.equals(cluster)) {
         return Optional.empty();
       }
-      all.forEach(its -> tracker.backedUp(its.facts().revision()));
+      long reach = all.stream().mapToLong(its -> its.facts().revision()).max().orElse(0);
       all.stream()
           .skip(1)
-          .filter(its -> its.facts().completeMillis() >= 0)
+          .filter(its -> its.facts().covered() > 0)
           .forEach(its ->
-              tracker.completeAt(its.askedNanos() - its.facts().completeMillis() * 1_000_000));
+              tracker.heard(
+                  its.facts().covered(),
+                  its.askedNanos() - its.facts().coveredMillis() * 1_000_000));
       return tracker
-          .rpo(now)
+          .rpo(reach, now)
           .or(() ->
               current
-                  .filter(any -> tracker.waited(now).compareTo(SETTLING) > 0)
+                  .filter(any -> tracker.waited(reach, now).compareTo(SETTLING) > 0)
                   .map(time -> Duration.between(time, clock.instant()))
                   .filter(Duration::isPositive));
     }
@@ -234,13 +258,15 @@ public final class BackupReport {
       return Optional.empty();
     }
     Optional<Snapshots.State> state = state();
+    // The recorder may still say that it waits for a first backup that already exists.
+    boolean fine = status.backups() == BackupHealth.OK;
     String problem =
         state
-            .map(Snapshots.State::problem)
+            .map(its -> fine ? "" : its.problem())
             .orElse("snapshot.file is configured, but no active bundle takes backups");
     if (problem.isEmpty() && status.backups() == BackupHealth.FAILING) {
       problem =
-          leaderFails ? LEADER_FAILS.message() : "backups are late or unusable; see e2d status";
+          leaderFails ? LEADER_FAILS.message() : "the backups cannot be relied on; see e2d status";
     }
     boolean passed = problem.isEmpty();
     return Optional.of(

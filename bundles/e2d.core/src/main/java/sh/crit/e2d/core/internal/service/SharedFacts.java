@@ -22,6 +22,8 @@ public final class SharedFacts {
   public static final String TOPIC = "facts";
   public static final Duration INTERVAL = Duration.ofSeconds(3);
 
+  private static final Duration MAX_AGE = Duration.ofSeconds(30);
+
   private final Map<String, Received> byNode = new ConcurrentHashMap<>();
 
   /**
@@ -30,10 +32,17 @@ public final class SharedFacts {
    * @param causes the codes of its problems
    * @param backup the ID of the newest backup of the cluster in its store; empty for none
    * @param revision the revision up to which that store has the cluster's writes
-   * @param completeMillis how long ago the backups had all writes; negative if that is not known
+   * @param covered the last revision within that reach that the node has seen as current; 0 for
+   *     none
+   * @param coveredMillis how long ago it was current
    */
   record OfNode(
-      List<String> causes, String clusterId, String backup, long revision, long completeMillis) {
+      List<String> causes,
+      String clusterId,
+      String backup,
+      long revision,
+      long covered,
+      long coveredMillis) {
     OfNode {
       causes = causes == null ? List.of() : causes.stream().filter(Objects::nonNull).toList();
       clusterId = Objects.requireNonNullElse(clusterId, "");
@@ -54,10 +63,14 @@ public final class SharedFacts {
     return Map.copyOf(byNode);
   }
 
-  /** Asks the nodes and waits for them. A node that is slow to answer keeps its last facts. */
+  /**
+   * Asks the nodes and waits for them. A node that is slow to answer keeps its last facts for a
+   * while.
+   */
   void ask(Questions questions, List<NodeInfo> nodes, LongSupplier nanos) {
     byNode.keySet().retainAll(nodes.stream().map(NodeInfo::name).toList());
     long asked = nanos.getAsLong();
+    byNode.values().removeIf(old -> asked - old.askedNanos() > MAX_AGE.toNanos());
     nodes.stream()
         .map(node ->
             questions

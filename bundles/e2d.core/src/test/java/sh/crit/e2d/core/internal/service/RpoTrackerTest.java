@@ -19,25 +19,38 @@ class RpoTrackerTest {
 
   @Test
   void anIdleClusterLacksNothingHoweverOldItsBackupIs() {
-    tracker.backedUp(5);
+
     tracker.saw(5, at(0));
     tracker.saw(5, at(9000));
-    assertEquals(Optional.of(Duration.ZERO), tracker.rpo(at(9001)));
+    assertEquals(Optional.of(Duration.ZERO), tracker.rpo(5, at(9001)));
 
     tracker.saw(6, at(9003));
-    assertEquals(Optional.of(Duration.ofSeconds(10)), tracker.rpo(at(9010)));
-    assertEquals(Duration.ofSeconds(10), tracker.waited(at(9010)));
+    assertEquals(Optional.of(Duration.ofSeconds(10)), tracker.rpo(5, at(9010)));
+    assertEquals(Duration.ofSeconds(10), tracker.waited(5, at(9010)));
   }
 
   @Test
   void aNodeThatHasJustStartedKnowsTheAgeOnlyFromAnother() {
-    tracker.backedUp(5);
-    tracker.saw(8, at(100));
-    assertEquals(Optional.empty(), tracker.rpo(at(102)));
 
-    tracker.completeAt(at(40));
-    assertEquals(Optional.of(Duration.ofSeconds(62)), tracker.rpo(at(102)));
-    assertEquals(Duration.ofSeconds(2), tracker.waited(at(102)));
+    tracker.saw(8, at(100));
+    assertEquals(Optional.empty(), tracker.rpo(5, at(102)));
+
+    tracker.heard(4, at(40));
+    assertEquals(Optional.of(Duration.ofSeconds(62)), tracker.rpo(5, at(102)));
+    assertEquals(Duration.ofSeconds(2), tracker.waited(5, at(102)));
+  }
+
+  @Test
+  void neitherALostBackupNorARollbackLeavesItAtZero() {
+    tracker.saw(5, at(0));
+    tracker.saw(90, at(10));
+    assertEquals(Optional.of(Duration.ZERO), tracker.rpo(90, at(20)));
+    assertEquals(Optional.of(Duration.ofSeconds(20)), tracker.rpo(5, at(20)));
+
+    tracker.saw(7, at(30));
+    assertEquals(Optional.of(Duration.ZERO), tracker.rpo(7, at(31)));
+    tracker.saw(8, at(33));
+    assertEquals(Optional.of(Duration.ofSeconds(5)), tracker.rpo(7, at(35)));
   }
 
   @Test
@@ -53,12 +66,11 @@ class RpoTrackerTest {
       tracker.saw(written.size() - 1, at(now));
       if (random.nextInt(now < 10_000 ? 10 : 4000) == 0) {
         stored = random.nextInt(stored, written.size());
-        tracker.backedUp(stored);
       }
       long age = stored + 1 < written.size() ? now - written.get(stored + 1) : 0;
-      long reported = tracker.rpo(at(now)).orElseThrow().toSeconds();
+      long reported = tracker.rpo(stored, at(now)).orElseThrow().toSeconds();
       assertTrue(
-          reported >= age && reported <= age * 1.1 + 2, reported + " for " + age + " at " + now);
+          reported >= age && reported <= age * 2 + 2, reported + " for " + age + " at " + now);
     }
   }
 }

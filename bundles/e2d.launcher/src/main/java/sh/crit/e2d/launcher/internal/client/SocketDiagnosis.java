@@ -12,7 +12,7 @@ import sh.crit.e2d.launcher.internal.process.NodeProcesses;
 
 /** Explains why a control socket does not answer: e2d is either not running or unreachable. */
 final class SocketDiagnosis {
-  private static final Duration JUST_STARTED = Duration.ofSeconds(15);
+  private static final Duration JUST_STARTED = Duration.ofMinutes(1);
 
   /** The directory in which packages install e2d. They also install a service that runs it. */
   private static final String INSTALLED = "/usr/lib/e2d";

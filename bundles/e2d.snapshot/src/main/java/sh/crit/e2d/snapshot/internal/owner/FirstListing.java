@@ -45,9 +45,20 @@ public final class FirstListing implements StoreOwnership {
     if (owner.hasListed() || me.role() == Participant.Role.EMPTY || !owner.describe(me)) {
       return owner.turn(me);
     }
+    known.status().contact().begin();
+    try {
+      return turnWithoutListing(me);
+    } catch (E2dException e) {
+      known.status().contact().failed(e.getMessage());
+      throw e;
+    }
+  }
+
+  private Ownership turnWithoutListing(Participant me) throws E2dException {
     // Read the owner record before starting the listing, so that a store that is still booting does
     // not cause a failed listing.
     Optional<Ownership> own = owner.answer(me);
+    known.status().contact().lists();
     if (running.compareAndSet(false, true)) {
       timing.once(Duration.ZERO, "the listing of the backups", this::list);
     }

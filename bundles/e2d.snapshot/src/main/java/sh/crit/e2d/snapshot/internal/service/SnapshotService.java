@@ -186,16 +186,19 @@ public final class SnapshotService implements Snapshots {
 
   @Override
   public TestRestore testRestore(String id, Consumer<String> progress) throws E2dException {
+    // An older backup says nothing about the latest data, and its ID may be mistyped.
+    return id.isEmpty() ? testLatest(id, progress) : test(id, progress);
+  }
+
+  private TestRestore testLatest(String id, Consumer<String> progress) throws E2dException {
     requireOwn(id, Wanted.STATE);
-    TestRestore passed = test(id, progress);
-    tools.others().reportIfOtherCluster(passed.backup(), progress);
-    return passed;
+    return status.reported(Topic.DRILL, () -> test(id, progress));
   }
 
   /** Runs a restore test of this cluster's newest data, even if another cluster owns the store. */
   void testRestoreOwn(Consumer<String> progress) throws E2dException {
     try (Catalog catalog = known.open()) {
-      testRestore(tools.others().ownState(catalog), progress);
+      testLatest(tools.others().ownState(catalog), progress);
     }
   }
 
@@ -217,15 +220,14 @@ public final class SnapshotService implements Snapshots {
   }
 
   private TestRestore test(String id, Consumer<String> progress) throws E2dException {
-    return status.reported(
-        Topic.DRILL,
-        () -> {
-          try (Catalog catalog = known.open()) {
-            return tools.tester().testRestore(catalog, id, progress);
-          } catch (E2dException e) {
-            throw damage.afterTest(e, id.isEmpty(), progress);
-          }
-        });
+    TestRestore passed;
+    try (Catalog catalog = known.open()) {
+      passed = tools.tester().testRestore(catalog, id, progress);
+    } catch (E2dException e) {
+      throw damage.afterTest(e, id.isEmpty(), progress);
+    }
+    tools.others().reportIfOtherCluster(passed.backup(), progress);
+    return passed;
   }
 
   @Override

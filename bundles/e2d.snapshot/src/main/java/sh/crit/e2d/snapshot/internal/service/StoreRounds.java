@@ -2,7 +2,7 @@ package sh.crit.e2d.snapshot.internal.service;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,13 +41,13 @@ public record StoreRounds(
 
   public void start(Consumer<Job> schedule) {
     pollSoon();
-    AtomicBoolean reading = new AtomicBoolean();
+    AtomicInteger wanted = new AtomicInteger();
     survey
         .known()
         .status()
         .onOutdated(() -> {
-          if (reading.compareAndSet(false, true)) {
-            timing.once(Duration.ZERO, "the reading of the backups", () -> reread(reading));
+          if (wanted.getAndIncrement() == 0) {
+            timing.once(Duration.ZERO, "the reading of the backups", () -> reread(wanted));
           }
         });
     schedule.accept(
@@ -72,13 +72,17 @@ public record StoreRounds(
     }
   }
 
-  private void reread(AtomicBoolean reading) {
+  /** Reads once more if the store may have changed during the reading. */
+  private void reread(AtomicInteger wanted) {
+    int served = wanted.get();
     try {
       service.list();
     } catch (E2dException e) {
       LOG.debug("the status keeps the backups that it knows", e);
     } finally {
-      reading.set(false);
+      if (wanted.addAndGet(-served) > 0) {
+        timing.once(Duration.ZERO, "the reading of the backups", () -> reread(wanted));
+      }
     }
   }
 

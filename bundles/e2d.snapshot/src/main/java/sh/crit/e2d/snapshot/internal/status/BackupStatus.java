@@ -24,6 +24,7 @@ import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
+import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.rules.BackupPolicy;
 
@@ -46,7 +47,7 @@ public final class BackupStatus {
   private final InstantSource clock;
   private final StoreContact contact;
   private volatile Runnable reread = () -> {};
-  private String announced = "";
+
   private BackupView newest;
   private Optional<Instant> proven = Optional.empty();
   private Optional<Instant> current = Optional.empty();
@@ -77,14 +78,11 @@ public final class BackupStatus {
     reread = listener;
   }
 
-  /**
-   * Notes the newest backup of another node. Its store may be another one, so this reads only once.
-   */
+  /** Notes a backup that another node has found. */
   public synchronized void noteBackup(String id) {
-    if (!id.equals(announced) && (newest == null || !id.equals(newest.id()))) {
+    if (newest == null || !id.equals(newest.id())) {
       reread.run();
     }
-    announced = id;
   }
 
   /**
@@ -338,10 +336,12 @@ public final class BackupStatus {
     }
     warnings.addAll(WarningCode.BACKUP_INCIDENT.all(List.copyOf(incidents.keySet())));
     warnings.addAll(WarningCode.BACKUP_UNUSABLE.all(broken));
-    unusable
-        .values()
-        .forEach(why ->
-            warnings.add(WarningCode.BACKUP_UNUSABLE.of("a backup cannot be restored: " + why)));
+    // A rejected backup is no longer a risk once a later one has replaced it.
+    unusable.forEach((id, why) -> {
+      boolean replaced = newest != null && newest.id().compareTo(PointId.parse(id).id()) > 0;
+      WarningCode code = replaced ? WarningCode.BACKUP_INCIDENT : WarningCode.BACKUP_UNUSABLE;
+      warnings.add(code.of("a backup cannot be restored: " + why));
+    });
     return warnings;
   }
 

@@ -51,6 +51,8 @@ public final class StoreContact {
   }
 
   /**
+   * Notes a successful read.
+   *
    * @param changed whether the store has another owner than at the last read, or has lost it
    */
   public synchronized void succeeded(boolean changed) {

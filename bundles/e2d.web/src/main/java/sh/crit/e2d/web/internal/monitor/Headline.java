@@ -2,6 +2,8 @@ package sh.crit.e2d.web.internal.monitor;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,6 +38,10 @@ record Headline(
   private static final String WAITING = "waiting";
   private static final String START = "systemctl start e2d";
 
+  /** The causes whose details name other nodes as these have announced themselves. */
+  private static final Set<Cause> OF_PEERS =
+      Set.of(Cause.NO_QUORUM, Cause.QUORUM_UNKNOWN, Cause.SPLIT_BRAIN, Cause.REFUSED, Cause.PAUSED);
+
   /** The headline of a node that has no status yet. */
   static final Headline STARTING =
       new Headline(
@@ -47,19 +53,21 @@ record Headline(
           "");
 
   static Headline of(NodeStatusView status) {
-    return of(status, any -> true, members(status));
+    return of(status, any -> true, members(status), true);
   }
 
   /**
    * Words the problems of some kinds.
    *
    * @param otherwise what to say if there is no such problem
+   * @param trusted whether texts may be quoted that can contain the words of other nodes
    */
-  static Headline of(NodeStatusView status, Predicate<Cause> kinds, String otherwise) {
+  static Headline of(
+      NodeStatusView status, Predicate<Cause> kinds, String otherwise, boolean trusted) {
     Judgement judgement = Triage.judge(status);
     ClusterCondition condition = judgement.condition();
     List<Problem> shown =
-        leading(judgement.problems().stream().filter(each -> kinds.test(each.cause())).toList());
+        judgement.problems().stream().filter(each -> kinds.test(each.cause())).toList();
     if (shown.isEmpty()) {
       String begin = judgement.problems().isEmpty() ? condition.text() : "Resolved";
       return new Headline(Alert.FINE, Alert.FINE, begin + ": " + otherwise + ".", "", "", "");
@@ -68,26 +76,35 @@ record Headline(
     // The advice is about the most serious problem, which may be of another kind.
     Stream<String> advice =
         Stream.of(judgement.advice().text())
-            .filter(any -> first.equals(judgement.problems().getFirst()));
+            .filter(any -> first.equals(judgement.problems().getFirst()))
+            .filter(any -> trusted || status.codedWaits().isEmpty());
+    List<Problem> quoted =
+        shown.stream().filter(each -> trusted || !OF_PEERS.contains(each.cause())).toList();
     Stream<Problem> named = condition.isOutage() ? Stream.of(first) : shown.stream();
+    String text =
+        shown.stream()
+            .map(each -> summary(each, status))
+            .collect(Collectors.joining("; ", condition.text() + ": ", "."));
     return new Headline(
         condition.isOutage() ? WAITING : DEGRADED,
         TimelineEvent.cut(
             named.map(each -> identify(each, status)).distinct().collect(Collectors.joining("; "))),
-        shown.stream()
-            .map(Problem::summary)
-            .collect(Collectors.joining("; ", condition.text() + ": ", ".")),
-        Stream.concat(advice, details(shown, status))
+        text,
+        Stream.concat(advice, details(quoted, status).filter(line -> !text.contains(line)))
             .map(Headline::sentence)
             .collect(Collectors.joining(" ")),
         command(first, status),
         Problem.names(first.nodes().isEmpty() ? List.of("") : first.nodes()));
   }
 
-  /** Returns the first problem, and those of unhealthy members, which may last for weeks. */
-  private static List<Problem> leading(List<Problem> all) {
-    List<Problem> other = all.stream().filter(each -> !each.cause().isAilment()).limit(1).toList();
-    return all.stream().filter(each -> each.cause().isAilment() || other.contains(each)).toList();
+  /** Adds the store's error, because some receivers of alerts show only the summary. */
+  private static String summary(Problem problem, NodeStatusView status) {
+    Optional<String> error = details(List.of(problem), status).findFirst();
+    return switch (problem.cause()) {
+      case BACKUP_FAILING -> problem.summary() + error.map(line -> " (" + line + ")").orElse("");
+      case TWO_HISTORIES -> error.orElse(problem.summary());
+      default -> problem.summary();
+    };
   }
 
   /**
@@ -118,7 +135,7 @@ record Headline(
         .map(Problem::cause)
         .map(cause -> cause == Cause.DATABASE_FULL ? Cause.SPACE : cause)
         .flatMap(cause ->
-            cause == Cause.NO_QUORUM
+            cause == Cause.NO_QUORUM || cause == Cause.QUORUM_UNKNOWN
                 ? Stream.of(status.reason())
                 : status.codedWarnings().stream().filter(cause::isShownBy).map(Notice::message))
         .filter(line -> !line.isEmpty() && !status.alarms().contains(line))

@@ -241,7 +241,11 @@ public final class Monitor implements AutoCloseable {
   private Optional<Overview.Details> assess(NodeService nodeService, boolean watched) {
     List<Peer> others = peers.poll(watched || sampled || isAlertPending());
 
-    NodeStatusView local = nodeService.localStatus();
+    Optional<NodeStatusView> known = sampler.local(nodeService);
+    if (known.isEmpty()) {
+      return Optional.empty();
+    }
+    NodeStatusView local = known.get().withHealthProblems(nodeService.healthProblems());
     sampled =
         sampler.poll(nodeService, news(nodeService, local, others), isUnsettled(), loop::wake);
     Optional<Sample> sample = sampler.last().map(last -> last.with(local));
@@ -261,7 +265,7 @@ public final class Monitor implements AutoCloseable {
           proven || cluster.isCompanion()
               ? cluster.status()
               : HealthProblemText.withoutWordsOfPeers(sample.get());
-      send(cluster, alerts(reported, trusted), healed, proven);
+      send(cluster, alerts(reported, trusted, proven || cluster.isCompanion()), healed, proven);
       deletionAlerts.ifPresent(alerts -> sendDeletions(alerts, cluster, proven));
     }
     return watched ? Optional.of(details(nodeService, cluster, others)) : Optional.empty();
@@ -403,22 +407,25 @@ public final class Monitor implements AutoCloseable {
    * which it is not on a node that has just started. A missing first backup is no alert until it is
    * late.
    */
-  private List<Alert> alerts(NodeStatusView status, List<Peer> trusted) {
+  private List<Alert> alerts(NodeStatusView status, List<Peer> trusted, boolean proven) {
     List<Alert> alerts = new ArrayList<>();
     Set<Cause> apart = Set.of(Cause.BACKUP_LATE, Cause.BACKUP_PENDING, Cause.CLIENT_CERTIFICATE);
     Headline cluster =
-        Headline.of(status, cause -> !apart.contains(cause), Headline.members(status));
+        Headline.of(status, cause -> !apart.contains(cause), Headline.members(status), proven);
     if (!ends.explain(status, cluster, trusted, nanos.getAsLong())) {
       alerts.add(alert(Alert.CLUSTER, cluster, status));
     }
     if (!status.members().isEmpty()) {
-      Headline backup = Headline.of(status, Cause.BACKUP_LATE::equals, "no backup is late");
+      Headline backup = Headline.of(status, Cause.BACKUP_LATE::equals, "no backup is late", proven);
       if (!backup.isFine() || status.rpoSeconds().isPresent() || sources.snapshots().isEmpty()) {
         alerts.add(alert(Alert.BACKUP, backup, status));
       }
       Headline clients =
           Headline.of(
-              status, Cause.CLIENT_CERTIFICATE::equals, "no client certificate needs renewal");
+              status,
+              Cause.CLIENT_CERTIFICATE::equals,
+              "no client certificate needs renewal",
+              proven);
       alerts.add(alert(Alert.CERTIFICATE, clients, status));
     }
     return alerts;

@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -70,6 +72,8 @@ final class Sampler {
   private volatile Optional<Sample> last = Optional.empty();
   private volatile Latency latency = Latency.UNKNOWN;
   private volatile ClientLoad load = ClientLoad.UNKNOWN;
+  private volatile Optional<NodeStatusView> local = Optional.empty();
+  private CompletableFuture<Void> reading = CompletableFuture.completedFuture(null);
   private volatile boolean running;
   private Object signs = "";
   private long revision;
@@ -115,6 +119,19 @@ final class Sampler {
 
   Optional<Sample> last() {
     return last;
+  }
+
+  /**
+   * Returns the status that needs no request to etcd. It may still hang on a disk or in a plugin,
+   * so after a moment this returns the previous one.
+   */
+  Optional<NodeStatusView> local(NodeService nodeService) {
+    if (reading.isDone()) {
+      reading =
+          CompletableFuture.runAsync(() -> local = Optional.of(nodeService.localStatus()), calls);
+    }
+    reading.copy().completeOnTimeout(null, SOONEST, TimeUnit.NANOSECONDS).join();
+    return local;
   }
 
   Latency latency() {

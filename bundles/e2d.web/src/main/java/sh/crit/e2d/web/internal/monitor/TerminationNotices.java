@@ -63,7 +63,8 @@ final class TerminationNotices {
    * if its volume is kept, stays a member and becomes unreachable.
    */
   private static boolean isCausedBy(String node, Headline state) {
-    return state.cause().equals(Cause.VOTERS_MISSING.code())
-        || state.cause().equals(Cause.MEMBER_LOST.code() + " " + node);
+    return List.of(
+            Cause.VOTERS_MISSING.code(), Cause.MEMBER_LOST.code() + " " + node, Cause.PAUSED.code())
+        .containsAll(List.of(state.cause().split("; ", -1)));
   }
 }

@@ -30,7 +30,7 @@ class HeadlineTest {
   }
 
   @Test
-  void eachGraverProblemTakesThePlaceOfTheOneBefore() {
+  void theGravestProblemComesFirst() {
     assertHeadline("fine", "Healthy: all 3 members are up, and n2 is the leader.", "", "");
 
     cluster.reports = List.of(new Report("n2", "backup-failing"));
@@ -38,14 +38,19 @@ class HeadlineTest {
 
     cluster.lose(3);
     assertHeadline(
-        "member-lost n3",
-        "Degraded: n3 is unreachable; one more failure may cost the quorum.",
+        "member-lost n3; backup-failing",
+        "Degraded: n3 is unreachable; one more failure may cost the quorum; backups are failing.",
         "systemctl start e2d",
         "n3");
 
     cluster.members.clear();
+    cluster.reports = List.of();
     cluster.state = NodeStatus.DEGRADED;
-    assertHeadline("no-quorum", "Unavailable: this node sees no quorum.", "e2d status", "");
+    assertHeadline(
+        "no-quorum",
+        "Unavailable: this node sees no quorum; the cluster has too few voters.",
+        "e2d status",
+        "");
   }
 
   @Test
@@ -85,7 +90,21 @@ class HeadlineTest {
     String help = headline().alert("backup", Instant.EPOCH, status).help();
     assertTrue(help.matches("Can clients write\\? Yes.*at risk.*Run the command on n2.*"), help);
     assertEquals(
-        "Resolved: all is up.", Headline.of(status, Cause.MEMBER_LOST::equals, "all is up").text());
+        "Resolved: all is up.",
+        Headline.of(status, Cause.MEMBER_LOST::equals, "all is up", true).text());
+  }
+
+  @Test
+  void anAlertOnPlainGossipQuotesNoStranger() {
+    cluster.warnings =
+        List.of(
+            WarningCode.REFUSED.of("node forged has another size"),
+            WarningCode.NODE_INACTIVE.of("forged is paused"));
+    assertTrue(headline().help().contains("forged"));
+    assertFalse(
+        Headline.of(cluster.state().status(), any -> true, "", false)
+            .toString()
+            .contains("forged"));
   }
 
   @Test

@@ -196,6 +196,7 @@ class TextTest {
     assertEquals(
         """
         unhealthy
+        condition      Unavailable
 
         CHECK   RESULT  DETAIL
         etcd    passed  answers in 3 ms
