@@ -120,7 +120,7 @@ case_clone() {
   for n in {1..10}; do await 'the clone takes a write' ctl 4 put whose "clone $n"; done
   step 'the clone warns' status_has 4 'two histories'
   ! e2d 4 health || fail 'the clone is healthy'
-  step 'it does not call its writes safe' says 'nothing for an automatic restore' e2d 4 status
+  step 'it does not call its writes safe' says 'nothing for certain: the store holds two histories' e2d 4 status
   step 'production warns' status_has 1 'may be a clone'
   step 'the clone is backed up' back_up 4 clone
 
