@@ -12,6 +12,11 @@
   <name>e2d.itests.architecture</name>
   <description>Holds the layer table, the house rules and the comparison with the released API</description>
 
+  <properties>
+    <!-- The model of all classes nearly fills the usual heap, and the tests then spend minutes on garbage collection. -->
+    <e2d.test.heap>1g</e2d.test.heap>
+  </properties>
+
   <dependencies>
     <!-- Every bundle: named here, each is built before it is checked. A bundle left out is found by LayersTest. -->
     <dependency><groupId>sh.crit.e2d</groupId><artifactId>e2d.api</artifactId><scope>test</scope></dependency>
