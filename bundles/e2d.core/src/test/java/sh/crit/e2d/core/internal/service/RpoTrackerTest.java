@@ -70,7 +70,7 @@ class RpoTrackerTest {
       long age = stored + 1 < written.size() ? now - written.get(stored + 1) : 0;
       long reported = tracker.rpo(stored, at(now)).orElseThrow().toSeconds();
       assertTrue(
-          reported >= age && reported <= age * 2 + 2, reported + " for " + age + " at " + now);
+          reported >= age && reported <= age * 1.1 + 2, reported + " for " + age + " at " + now);
     }
   }
 }
