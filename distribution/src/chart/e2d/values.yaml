@@ -42,14 +42,30 @@ tls:
   # If true, clients may also connect without TLS. Peer traffic still uses TLS.
   plainClients: false
   # A Secret with your CA certificate and key. By default, the chart generates a CA once and looks it up on upgrades. Argo CD and
-  # `helm template` do not support lookups, so they require existingSecret or certManager.
+  # `helm template` do not support lookups, so they require existingSecret, certManager or a company CA.
   existingSecret: ""
   existingSecretKeys: {cert: ca.crt, key: ca.key}
   certManager:
     # If true, cert-manager creates the CA, and issues and renews the client certificates.
     enabled: false
-  # Each name gets a client certificate in the Secret FULLNAME-NAME-tls, unless existingSecret is set. The name is the
-  # certificate's common name, which etcd treats as the username.
+    # A company CA, such as {kind: ClusterIssuer, name: company}. It issues all certificates, and the chart creates no CA.
+    issuerRef: {}
+    # Fields of those Certificates that the issuer's policy requires: duration, renewBefore, privateKey, subject, secretTemplate.
+    spec: {}
+  # Instead of issuerRef, Secrets with the members' certificates from a company CA, as tls.crt, tls.key and ca.crt.
+  serverSecret: ""
+  peerSecret: ""
+  # The only common name that the peer and gossip ports accept. With issuerRef, the default is FULLNAME-peers.NAMESPACE.svc.
+  peerCommonName: ""
+  # The company CA's certificate, if not the ca.crt beside the server certificate: {configMap: NAME} or {secret: NAME}. Add
+  # "key" for another entry than ca.crt.
+  caCert: {}
+  # A separate CA for peerSecret, in the same form. It makes peerCommonName optional.
+  peerCaCert: {}
+  # A company CA requires a root password in auth. If true, it does not, and every certificate of that CA has full access.
+  allowAllClients: false
+  # Each name gets a client certificate in the Secret FULLNAME-NAME-tls, if the chart or cert-manager issues certificates. The
+  # name is the certificate's common name, which etcd treats as the username.
   clients: [client]
   # Additional SANs for the server certificates, such as a load balancer's name or IP address.
   serverNames: []
@@ -68,9 +84,11 @@ backup:
   restoreFrom: ""
   # The interval of full backups, such as 30m. "auto" takes them as needed. Incremental backups are taken in between.
   interval: auto
-  # The encryption key is derived from the CA key, so keep a copy of the CA outside Kubernetes. Without a value, backups are
-  # encrypted only if the data has been in encrypted backups before.
+  # Without keySecret, the encryption key is derived from the CA key, so keep a copy of the CA outside Kubernetes. Without a
+  # value, backups are encrypted if keySecret is set, or if the data has been in encrypted backups before.
   encryption: null
+  # A Secret whose entry "keys" holds one backup key per line. The first key encrypts. Keep a copy outside Kubernetes.
+  keySecret: ""
   # e2d's snapshot.s3 settings, such as endpoint, pathStyle and kmsKeyId. caCert also accepts an inline PEM certificate.
   s3: {}
   # The backup store's credentials as environment variables, such as AWS_ACCESS_KEY_ID, set here or in a Secret. Each entry is
@@ -95,7 +113,7 @@ companion:
   etcdDataDir: ""
   # kubeadm's certificatesDir, if it is not /etc/kubernetes/pki.
   certificatesDir: ""
-  # If true, the control plane's keys and configuration are mounted read-only and backed up. Requires backup.encryption.
+  # If true, the control plane's keys and configuration are mounted read-only and backed up. Requires encrypted backups.
   saveFiles: false
   # Additional paths to back up, such as an encryption configuration outside /etc/kubernetes. End directories with "/". For a
   # file, the parent directory is mounted. A pod does not start on a node that lacks one of these directories.

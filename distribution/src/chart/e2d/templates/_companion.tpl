@@ -69,6 +69,7 @@ tls: {caCert: /etc/e2d/pki/ca.crt, caKey: /etc/e2d/pki/ca.key}
       "size" (ne (int $v.size) 3) "storage" (or $v.storage.className (ne $v.storage.size "10Gi"))
       "antiAffinity" (ne $v.antiAffinity "required") "topologySpreadConstraints" $v.topologySpreadConstraints
       "tls.certManager.enabled" $v.tls.certManager.enabled "tls.plainClients" $v.tls.plainClients
+      "a company CA in tls" (include "e2d.companyCa" .)
       "tls.serverNames" $v.tls.serverNames "tls.clients" (without ($v.tls.clients | default list) "client")
       "auth" (include "e2d.rootSecret" .) "standby.follow" $v.standby.follow "bitnami.enabled" $v.bitnami.enabled
       "service" (or $v.service.name $v.service.annotations (ne $v.service.type "ClusterIP") (ne (int $v.service.port) 2379))
@@ -80,9 +81,11 @@ tls: {caCert: /etc/e2d/pki/ca.crt, caKey: /etc/e2d/pki/ca.key}
 {{- if and $v.resources (ne (toJson $v.resources) `{"requests":{"cpu":"250m","memory":"1Gi"}}`) -}}
   {{- $problems = append $problems "resources is only for a release that runs etcd; use the value companion.resources instead" -}}
 {{- end -}}
-{{- range $name, $given := dict "backup.encryption" $v.backup.encryption "config.listen.page" ($config.listen).page -}}
+{{- range $need, $given := dict
+      "backup.encryption needs tls.existingSecret or backup.keySecret" (and $v.backup.encryption (not $v.backup.keySecret))
+      "config.listen.page needs tls.existingSecret" ($config.listen).page -}}
   {{- if and $given (not $v.tls.existingSecret) -}}
-    {{- $problems = append $problems (print $name " needs tls.existingSecret in a companion, because a CA that is stored only in this cluster would be lost with it") -}}
+    {{- $problems = append $problems (print $need " in a companion, because a CA that is stored only in this cluster would be lost with it") -}}
   {{- end -}}
 {{- end -}}
 {{- range $v.companion.extraPaths -}}

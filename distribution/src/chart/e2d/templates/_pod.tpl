@@ -52,6 +52,23 @@ securityContext: {{- toYaml .Values.securityContext | nindent 2 }}
       - {key: {{ quote $keys.key }}, path: ca.key}
 {{- end -}}
 
+{{/* The volume at /etc/e2d/pki, as a list with one item. */}}
+{{- define "e2d.pkiVolume" -}}
+{{ include (include "e2d.companyCa" . | empty | ternary "e2d.authorityVolume" "e2d.companyVolume") . }}
+{{- end -}}
+
+{{- define "e2d.pkiMount" -}}
+- {name: {{ (include "e2d.pkiVolume" . | fromYamlArray | first).name }}, mountPath: /etc/e2d/pki, readOnly: true}
+{{- end -}}
+
+{{/* The volumes that the release's pods have now, by name. This is empty before the installation. */}}
+{{- define "e2d.presentVolumes" -}}
+{{- $kind := include "e2d.companion" . | empty | ternary "StatefulSet" "DaemonSet" -}}
+{{- range lookup "apps/v1" $kind .Release.Namespace (include "e2d.name" .) | dig "spec" "template" "spec" "volumes" list }}
+{{ quote .name }}: {{ toJson . }}
+{{- end -}}
+{{- end -}}
+
 {{- define "e2d.affinity" -}}
 {{- $members := dict "matchLabels" (include "e2d.selector" . | fromYaml) -}}
 {{- $machine := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" $members -}}

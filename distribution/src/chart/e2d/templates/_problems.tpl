@@ -33,21 +33,25 @@
 {{- $secret := lookup "v1" "Secret" .Release.Namespace $name -}}
 {{- $key := dig "data" $keys.key "" $secret | b64dec | trim -}}
 {{- $set := lookup "apps/v1" "StatefulSet" .Release.Namespace (include "e2d.name" .) -}}
-{{- $former := "" -}}
-{{- range dig "spec" "template" "spec" "volumes" (list) $set -}}
-  {{- if and (eq .name "ca") .secret }}{{ $former = .secret.secretName }}{{ end -}}
-{{- end -}}
+{{- $former := include "e2d.presentVolumes" . | fromYaml | dig "ca" "secret" "secretName" "" -}}
+{{- $formerCompany := dig "metadata" "annotations" "e2d.crit.sh/ca-cert" "" $set -}}
+{{- $company := include "e2d.companyCa" . -}}
+{{- $needsCaKey := and .Values.backup.encryption (not .Values.backup.keySecret) -}}
 {{- $formerData := and $former (lookup "v1" "Secret" .Release.Namespace $former).data | default dict -}}
 {{- $shared := false -}}
 {{- range $formerData -}}
   {{- $shared = or $shared (and $key . (or (contains $key (b64dec .)) (contains (b64dec . | trim) $key))) -}}
 {{- end -}}
 {{- if not $tls.enabled -}}
-  {{- if $former -}}
+  {{- if or $former $formerCompany -}}
   tls.enabled cannot be disabled in a cluster that has TLS; for clients without TLS, set tls.plainClients
   {{- end -}}
-{{- else if and (not $former) (dig "spec" "selector" "matchLabels" "app.kubernetes.io/name" "" $set | eq "e2d") (not ((.Values.config).tls).allowPlaintext) -}}
+{{- else if or (and $company $former) (and $formerCompany (not $company)) -}}
+  a running cluster cannot change between a CA with its key and a company CA, because old and new pods would reject each other; see "Use a company CA" in docs/kubernetes/chart.md
+{{- else if and (not $former) (not $formerCompany) (dig "spec" "selector" "matchLabels" "app.kubernetes.io/name" "" $set | eq "e2d") (not ((.Values.config).tls).allowPlaintext) -}}
   tls.enabled cannot be turned on in one step; upgrade with config.tls.allowPlaintext=true first, as "Change a running cluster to TLS" in the manual explains
+{{- else if $company -}}
+  {{ include "e2d.companyChangeProblem" . }}
 {{- else if and $secret (not (and $key (dig "data" $keys.cert "" $secret))) -}}
   the secret {{ $name }} lacks {{ $keys.cert }} or {{ $keys.key }}; tls.existingSecret and tls.existingSecretKeys must specify a CA certificate and its key
 {{- else if and $formerData (not $shared) -}}
@@ -58,10 +62,10 @@
   the secret {{ $former }} with the cluster's CA is gone; create it again from your copy or from /etc/e2d/pki in a pod, or set tls.existingSecret to a copy
   {{- else if and (not $set) (dig "metadata" "labels" "app.kubernetes.io/name" "" $claim | eq "e2d") -}}
   the PVC {{ $claim.metadata.name }} is left from an earlier cluster, but the secret {{ $name }} is not; set tls.existingSecret to that cluster's CA, or install under another name
-  {{- else if and .Values.standby.follow .Values.backup.encryption -}}
-  standby.follow with backup.encryption needs the primary's CA in tls.existingSecret
-  {{- else if and .Values.backup.restoreFrom .Values.backup.encryption -}}
-  backup.restoreFrom with backup.encryption needs the original's CA in tls.existingSecret
+  {{- else if and .Values.standby.follow $needsCaKey -}}
+  standby.follow with backup.encryption needs the primary's key in backup.keySecret, or its CA in tls.existingSecret
+  {{- else if and .Values.backup.restoreFrom $needsCaKey -}}
+  backup.restoreFrom with backup.encryption needs the original's key in backup.keySecret, or its CA in tls.existingSecret
   {{- end -}}
 {{- end -}}
 {{- end -}}

@@ -2,7 +2,7 @@
 The authority that the chart makes, and the certificates of its clients. The authority decrypts the backups, so nothing may
 replace it. The secrets are immutable, so that the API server refuses the new keys of a tool that renders without lookup.
 */ -}}
-{{- if and .Values.tls.enabled (not .Values.tls.certManager.enabled) (not (include "e2d.companion" .)) -}}
+{{- if and .Values.tls.enabled (not .Values.tls.certManager.enabled) (not (include "e2d.companion" .)) (not (include "e2d.companyCa" .)) -}}
 {{- $name := include "e2d.name" . -}}
 {{- $days := 3650 -}}
 {{- $own := not .Values.tls.existingSecret -}}

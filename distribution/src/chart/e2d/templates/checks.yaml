@@ -10,8 +10,18 @@
 
 {{- /* Each line has a value and its name, and then the same for what it needs. */ -}}
 {{- $authority := "a CA, which tls.enabled=false leaves out" -}}
+{{- $company := include "e2d.companyCa" . -}}
+{{- $companyValues := "tls.certManager.issuerRef, or tls.serverSecret and tls.peerSecret" -}}
+{{- $hasKey := or $v.backup.keySecret (and $v.tls.enabled (not $company)) -}}
+{{- $encrypts := kindIs "bool" $v.backup.encryption | ternary $v.backup.encryption $v.backup.keySecret -}}
 {{- range list
-      (list $v.backup.encryption "backup.encryption" $v.tls.enabled $authority)
+      (list $v.backup.encryption "backup.encryption" $hasKey "a CA key, which these pods lack, or a key in backup.keySecret")
+      (list $company "a company CA in tls" $v.tls.enabled "tls.enabled")
+      (list $v.tls.caCert "tls.caCert" $company $companyValues)
+      (list $v.tls.peerCommonName "tls.peerCommonName" $company $companyValues)
+      (list $v.tls.peerCaCert "tls.peerCaCert" $v.tls.peerSecret "tls.peerSecret")
+      (list $v.tls.certManager.spec "tls.certManager.spec" $v.tls.certManager.issuerRef "tls.certManager.issuerRef")
+      (list $v.backup.keySecret "backup.keySecret" $v.backup.url "backup.url")
       (list $v.tls.existingSecret "tls.existingSecret" $v.tls.enabled "tls.enabled")
       (list $v.tls.certManager.enabled "tls.certManager.enabled" $v.tls.enabled "tls.enabled")
       (list $config.tls "config.tls" $v.tls.enabled $authority)
@@ -26,7 +36,7 @@
       (list ($v.companion).etcdDataDir "companion.etcdDataDir" (include "e2d.companion" .) "companion.of")
       (list ($v.companion).certificatesDir "companion.certificatesDir" (include "e2d.companion" . | eq "kubeadm") "companion.of=kubeadm")
       (list ($v.companion).saveFiles "companion.saveFiles" (include "e2d.companion" .) "companion.of")
-      (list ($v.companion).saveFiles "companion.saveFiles" $v.backup.encryption "backup.encryption, because the store then holds the keys to the cluster")
+      (list ($v.companion).saveFiles "companion.saveFiles" $encrypts "backup.encryption or backup.keySecret, because the store then holds the keys to the cluster")
       (list ($v.companion).extraPaths "companion.extraPaths" ($v.companion).saveFiles "companion.saveFiles")
       (list (include "e2d.companion" .) "companion.of" $v.backup.url "backup.url")
       (list $config.bundle "config.bundle" $v.backup.url "backup.url")
@@ -45,6 +55,7 @@
       (list $v.tls.existingSecret "tls.existingSecret" $v.tls.certManager.enabled "tls.certManager.enabled")
       (list $v.backup.restoreFrom "backup.restoreFrom" $v.standby.follow "standby.follow")
       (list ($v.backup.s3).kmsKeyId "backup.s3.kmsKeyId" (eq (toString ($v.backup.s3).serverSideEncryption) "AES256") "the serverSideEncryption AES256")
+      (list $v.backup.keySecret "backup.keySecret" (eq (toString ($config.snapshot).format) "e2d") "config.snapshot.format=e2d")
       (list $v.auth.rootPassword "auth.rootPassword" $v.auth.existingSecret "auth.existingSecret")
       (list ($config.etcd).user "config.etcd.user" (include "e2d.rootSecret" .) "a root password in auth")
       (list $v.backup.credentials "backup.credentials" $v.backup.existingSecret "backup.existingSecret") -}}
@@ -59,7 +70,7 @@
       "tls.caCert" "tls.existingSecret" "tls.caKey" "tls.existingSecret" "tls.serverNames" "tls.serverNames"
       "tls.plainClients" "tls.plainClients" "etcd.rootPasswordFile" "auth.existingSecret"
       "snapshot.file" "backup.url" "snapshot.interval" "backup.interval" "snapshot.encryption" "backup.encryption"
-      "snapshot.restoreFrom" "backup.restoreFrom"
+      "snapshot.restoreFrom" "backup.restoreFrom" "snapshot.keyFile" "backup.keySecret"
       "companion.saveFiles" "companion.saveFiles" "companion.extraPaths" "companion.extraPaths"
       "snapshot.s3" "backup.s3" "companion.of" "companion.of" "companion.etcdDataDir" "companion.etcdDataDir" -}}
   {{- $path := splitList "." $key -}}
@@ -128,9 +139,11 @@
   {{- end -}}
 {{- end -}}
 
+{{- with include "e2d.backupKeyProblem" . }}{{ $problems = append $problems . }}{{ end -}}
 {{- if include "e2d.companion" . -}}
   {{- $problems = concat $problems (include "e2d.companionProblems" . | fromYamlArray) -}}
 {{- else -}}
+  {{- if $company }}{{ $problems = concat $problems (include "e2d.companyProblems" . | fromYamlArray) }}{{ end -}}
   {{- with include "e2d.authorityProblem" . }}{{ $problems = append $problems . }}{{ end -}}
   {{- with include "e2d.sizeProblem" . }}{{ $problems = append $problems . }}{{ end -}}
   {{- with include "e2d.configProblem" . }}{{ $problems = append $problems . }}{{ end -}}

@@ -61,6 +61,9 @@ spec:
             {{- with .Values.companion.extraPaths }}
             - {name: E2D_COMPANION_EXTRA_PATHS, value: {{ join "," . | quote }}}
             {{- end }}
+            {{- if .Values.backup.keySecret }}
+            - {name: E2D_SNAPSHOT_KEY_FILE, value: /etc/e2d/backup-key/keys}
+            {{- end }}
             {{- range .Values.extraEnv }}
             - {{ toJson . }}
             {{- end }}
@@ -98,6 +101,9 @@ spec:
             {{- if $store }}
             - {name: credentials, mountPath: /etc/e2d/credentials, readOnly: true}
             {{- end }}
+            {{- if .Values.backup.keySecret }}
+            - {name: backup-key, mountPath: /etc/e2d/backup-key, readOnly: true}
+            {{- end }}
             {{- if .Values.backup.existingClaim }}
             - {name: backups, mountPath: /backups}
             {{- end }}
@@ -123,6 +129,9 @@ spec:
         {{- if $store }}
         - name: credentials
           secret: {secretName: {{ quote $store }}, defaultMode: 288}
+        {{- end }}
+        {{- if .Values.backup.keySecret }}
+        {{- include "e2d.backupKeyVolume" . | nindent 8 }}
         {{- end }}
         {{- with .Values.backup.existingClaim }}
         - name: backups

@@ -10,7 +10,12 @@ as a secret, is set in the pod's environment instead.
 {{- if not (.Values.config).discovery -}}
   {{- $_ := set $config "discovery" (dict "type" "kubernetes/pods" "matches" (dict "service" (include "e2d.peers" .) "statefulSet" (include "e2d.name" .))) -}}
 {{- end -}}
-{{- if .Values.tls.enabled -}}
+{{- /* A pod with the other kind of CA lacks these files, so it rejects the whole configuration and keeps serving. */ -}}
+{{- if include "e2d.companyCa" . -}}
+  {{- $_ := set $config "tls" (dict "caCert" "/etc/e2d/pki/ca.crt"
+        "serverCert" "/etc/e2d/pki/server.crt" "serverKey" "/etc/e2d/pki/server.key"
+        "peerCert" "/etc/e2d/pki/peer.crt" "peerKey" "/etc/e2d/pki/peer.key") -}}
+{{- else if .Values.tls.enabled -}}
   {{- $_ := set $config "tls" (dict "caCert" "/etc/e2d/pki/ca.crt" "caKey" "/etc/e2d/pki/ca.key") -}}
 {{- end -}}
 {{- $storeCa := "" -}}
@@ -18,6 +23,8 @@ as a secret, is set in the pod's environment instead.
   {{- $_ := set $config "snapshot" (dict "file" "off") -}}
 {{- else if .Values.backup.url -}}
   {{- $_ := set $config "snapshot" (set (pick .Values.backup "interval") "file" .Values.backup.url) -}}
+  {{- /* An old pod without any key rejects this configuration, so it stores nothing unencrypted at a new URL. */ -}}
+  {{- if .Values.backup.keySecret }}{{ $_ := set $config.snapshot "encryption" true }}{{ end -}}
   {{- if kindIs "bool" .Values.backup.encryption }}{{ $_ := set $config.snapshot "encryption" .Values.backup.encryption }}{{ end -}}
   {{- with .Values.backup.restoreFrom }}{{ $_ := set $config.snapshot "restoreFrom" . }}{{ end -}}
   {{- with .Values.backup.s3 }}{{ $_ := set $config.snapshot "s3" (deepCopy .) }}{{ end -}}
@@ -33,7 +40,11 @@ as a secret, is set in the pod's environment instead.
 {{- if .Values.bitnami.tokenSecret -}}
   {{- $_ := merge $config (dict "etcd" (dict "flags" (dict "auth-token" (include "e2d.authToken" .)))) -}}
 {{- end -}}
-{{- if and .Values.tls.enabled (not (.Values.config).discovery) (not (include "e2d.peerRule" .)) (not (include "e2d.otherPeerCert" .)) -}}
+{{- if include "e2d.companyCa" . -}}
+  {{- with and (not (include "e2d.peerRule" .)) (include "e2d.peerName" .) -}}
+    {{- $_ := merge $config (dict "etcd" (dict "flags" (dict "peer-cert-allowed-cn" .))) -}}
+  {{- end -}}
+{{- else if and .Values.tls.enabled (not (.Values.config).discovery) (not (include "e2d.peerRule" .)) (not (include "e2d.otherPeerCert" .)) -}}
   {{- /* Certificates cannot be revoked, and those that earlier charts gave to clients would open the members' port. */ -}}
   {{- $_ := merge $config (dict "etcd" (dict "flags" (dict "peer-cert-allowed-cn" "e2d-peer"))) -}}
 {{- end -}}

@@ -10,6 +10,9 @@
 apiVersion: apps/v1
 kind: StatefulSet
 {{ include "e2d.metadata" (list . $name) }}
+  {{- if include "e2d.companyCa" . }}
+  annotations: {{- include "e2d.companyAnnotations" . | nindent 4 }}
+  {{- end }}
 spec:
   replicas: {{ .Values.size }}
   serviceName: {{ include "e2d.peers" . }}
@@ -56,17 +59,23 @@ spec:
             # With the cluster's domain, the name is in the pod's /etc/hosts, where it is right at once.
             - name: E2D_HOST
               value: $(E2D_NAME).{{ include "e2d.peers" . }}.$(NAMESPACE).svc.{{ .Values.clusterDomain }}
-            {{- if .Values.tls.enabled }}
+            {{- if and .Values.tls.enabled (not (include "e2d.companyCa" .)) }}
             {{- $service := printf "%s.$(NAMESPACE)" (include "e2d.service" .) }}
             {{- $names := list (include "e2d.service" .) $service (print $service ".svc") (print $service ".svc." .Values.clusterDomain) }}
             - name: E2D_SERVER_NAMES
               value: {{ concat $names (.Values.tls.serverNames | default list) | join "," | quote }}
-            {{- if .Values.tls.plainClients }}
+            {{- end }}
+            {{- if and .Values.tls.enabled .Values.tls.plainClients }}
             - {name: E2D_PLAIN_CLIENTS, value: "true"}
             {{- end }}
+            {{- if .Values.tls.peerCaCert }}
+            - {name: E2D_PEER_CA_CERT, value: /etc/e2d/pki/peer-ca.crt}
             {{- end }}
             {{- if $root }}
             - {name: E2D_ETCD_ROOT_PASSWORD_FILE, value: /etc/e2d/root/password}
+            {{- end }}
+            {{- if .Values.backup.keySecret }}
+            - {name: E2D_SNAPSHOT_KEY_FILE, value: /etc/e2d/backup-key/keys}
             {{- end }}
             {{- range .Values.extraEnv }}
             - {{ toJson . }}
@@ -106,7 +115,7 @@ spec:
             # The image's /etc/e2d.yaml is a link into this directory.
             - {name: config, mountPath: /etc/e2d/config, readOnly: true}
             {{- if .Values.tls.enabled }}
-            - {name: ca, mountPath: /etc/e2d/pki, readOnly: true}
+            {{- include "e2d.pkiMount" . | nindent 12 }}
             {{- end }}
             - {name: tmp, mountPath: /tmp}
             {{- if $root }}
@@ -114,6 +123,9 @@ spec:
             {{- end }}
             {{- if $store }}
             - {name: credentials, mountPath: /etc/e2d/credentials, readOnly: true}
+            {{- end }}
+            {{- if .Values.backup.keySecret }}
+            - {name: backup-key, mountPath: /etc/e2d/backup-key, readOnly: true}
             {{- end }}
             {{- if .Values.backup.existingClaim }}
             - {name: backups, mountPath: /backups}
@@ -133,7 +145,7 @@ spec:
           configMap: {name: {{ quote $name }}}
           {{- end }}
         {{- if .Values.tls.enabled }}
-        {{- include "e2d.authorityVolume" . | nindent 8 }}
+        {{- include "e2d.pkiVolume" . | nindent 8 }}
         {{- end }}
         {{- /* A drain needs --delete-emptydir-data for this. On the data volume, temporary files could fill etcd's disk. */}}
         - name: tmp
@@ -148,6 +160,9 @@ spec:
         {{- if $store }}
         - name: credentials
           secret: {secretName: {{ quote $store }}, defaultMode: 288}
+        {{- end }}
+        {{- if .Values.backup.keySecret }}
+        {{- include "e2d.backupKeyVolume" . | nindent 8 }}
         {{- end }}
         {{- with .Values.backup.existingClaim }}
         - name: backups

@@ -19,7 +19,9 @@ spec:
         - -ec
         - |
           PATH=$PATH:/usr/lib/e2d/etcd
-          {{- if $tls }}
+          {{- if and $tls (include "e2d.companyCa" .) }}
+          export ETCDCTL_CACERT=/etc/e2d/pki/ca.crt ETCDCTL_CERT=/etc/e2d/pki/server.crt ETCDCTL_KEY=/etc/e2d/pki/server.key
+          {{- else if $tls }}
           pki=$(mktemp -d)
           cp /etc/e2d/pki/ca.crt /etc/e2d/pki/ca.key "$pki"
           e2d certs init --dir "$pki" --hosts localhost --days 1 >"$pki/log" 2>&1 || { cat "$pki/log"; exit 1; }
@@ -58,10 +60,10 @@ spec:
         limits: {cpu: "1", memory: 256Mi}
       {{- if $tls }}
       volumeMounts:
-        - {name: ca, mountPath: /etc/e2d/pki, readOnly: true}
+        {{- include "e2d.pkiMount" . | nindent 8 }}
         - {name: tmp, mountPath: /tmp}
   volumes:
-    {{- include "e2d.authorityVolume" . | nindent 4 }}
+    {{- include "e2d.pkiVolume" . | nindent 4 }}
     - name: tmp
       emptyDir: {medium: Memory}
       {{- end }}

@@ -122,6 +122,23 @@ class ChartIT {
           backup.url=s3://b,backup.encryption=true,standby.follow=s3://a | CA in tls.existingSecret
           backup.url=s3://b,config.snapshot.deltaInterval=1d        | config.snapshot.deltaInterval
           tls.existingSecret=a,tls.certManager.enabled=true         | tls.existingSecret and tls.certManager.enabled
+          tls.certManager.issuerRef.name=a                          | could read and write all keys
+          tls.certManager.issuerRef.kind=ClusterIssuer              | issuerRef
+          tls.certManager.issuerRef.name=a,tls.existingSecret=b     | tls.existingSecret is for a CA with its key
+          tls.certManager.issuerRef.name=a,tls.enabled=false        | needs tls.enabled
+          tls.certManager.issuerRef.name=a,tls.clients={bad-etcd-peers.default.svc} | common name of a member
+          tls.certManager.issuerRef.name=a,config.etcd.flags.peer-cert-allowed-cn=b | set to "bad-etcd-peers.default.svc"
+          tls.certManager.issuerRef.name=a,backup.url=s3://b,backup.encryption=true | or a key in backup.keySecret
+          tls.serverSecret=a                                        | both tls.serverSecret and tls.peerSecret
+          tls.serverSecret=a,tls.peerSecret=b                       | would open the peer port
+          tls.serverSecret=a,tls.peerSecret=b,tls.peerCaCert.secret=a | would open the peer port
+          tls.serverSecret=a,tls.serverNames={b}                    | tls.serverNames cannot change
+          tls.serverSecret=a,config.tls.certLife=9d                 | config.tls accepts only
+          tls.serverSecret=a,companion.of=k3s                       | a company CA in tls is only for
+          tls.caCert.configMap=a                                    | tls.caCert needs
+          tls.caCert.key=a                                          | caCert
+          backup.keySecret=a                                        | backup.keySecret needs backup.url
+          backup.url=s3://b,config.snapshot.keyFile=/a              | use the value backup.keySecret
           config.cluster.size=5                                     | use the value size
           config.cluster.recover=manual                             | recover
           config.etcd.flags.data-dir=/a                             | config.etcd.flags.data-dir
@@ -203,6 +220,105 @@ class ChartIT {
     assertRefused(
         helm.onChart("upgrade" + release, "--set", "size=5,config.cluster.token=a"),
         "size=3 first");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void noUpgradeSetsTheMembersOfACompanyCaApart(int major) throws Exception {
+    Helm helm = new Helm(major, dir);
+    String secrets = namespace("company-" + major) + "/secrets/";
+    String set = " -n company-" + major + " --set ";
+    String company = "tls.certManager.issuerRef.name=first,tls.allowAllClients=true";
+    helm.onChart("install own" + set + "size=3").orFail();
+    assertRefused(helm.onChart("upgrade own" + set + company), "cannot change between");
+    String notes = helm.onChart("install etcd" + set + company).orFail();
+    assertTrue(notes.contains("etcd-client-tls") && !notes.contains("copy of the CA"), notes);
+    assertFalse(server.send("GET", secrets + "etcd-ca", "").ok());
+    assertRefused(helm.onChart("upgrade etcd" + set + "size=3"), "cannot change between");
+    assertRefused(helm.onChart("upgrade etcd" + set + "tls.enabled=false"), "cannot be disabled");
+
+    String upgrade = "upgrade etcd --reuse-values" + set;
+    server.must("POST", secrets, "{metadata: {name: etcd-server-cert}, stringData: {tls.crt: a}}");
+    assertRefused(helm.onChart(upgrade + "size=3"), "lacks ca.crt; set tls.caCert");
+    String second = "tls.certManager.issuerRef.name=second";
+    assertRefused(
+        helm.onChart(upgrade + second + ",tls.caCert.configMap=both"), "all pods at once");
+    helm.onChart(upgrade + "tls.caCert.configMap=both").orFail();
+    helm.onChart(upgrade + second).orFail();
+
+    String flag = "config.etcd.flags.peer-cert-allowed-cn=";
+    String both = flag + "etcd-peers.company-" + major + ".svc\\,other";
+    assertRefused(helm.onChart(upgrade + both + ",tls.peerCommonName=other"), "would reject");
+    helm.onChart(upgrade + both).orFail();
+    assertRefused(helm.onChart(upgrade + flag + "other,tls.peerCommonName=other"), "would reject");
+    helm.onChart(upgrade + "tls.peerCommonName=other").orFail();
+    helm.onChart(upgrade + flag + "other").orFail();
+  }
+
+  @Test
+  void aLongPeerNameStaysUniqueAndCoversSevenPods() {
+    String command =
+        "template etcd --set tls.certManager.issuerRef.name=a,tls.allowAllClients=true -n ";
+    List<JsonObject> objects = Helm.objects(helm4.onChart(command + "n".repeat(60) + "1"));
+    JsonObject peer = all(objects, "Certificate").get(1);
+    String name = text(peer, "spec/commonName");
+    assertTrue(name.length() <= 64, name);
+    assertTrue(configuration(objects).contains("peer-cert-allowed-cn: " + name + "\n"));
+    assertFalse(helm4.onChart(command + "n".repeat(60) + "2").orFail().contains(name));
+    assertEquals(7, at(peer, "spec/dnsNames").getAsJsonArray().size());
+  }
+
+  @Test
+  void existingSecretsMayHaveAPeerCaOfTheirOwn() throws Exception {
+    String values =
+        "tls.serverSecret=a,tls.peerSecret=b,tls.peerCaCert.secret=b,tls.caCert.configMap=c,"
+            + "tls.caCert.key=roots.pem,auth.existingSecret=root";
+    List<JsonObject> objects =
+        Helm.objects(helm3.onChart("template etcd -n existing", "--set", values));
+    create("existing", objects);
+    assertEquals(List.of(), all(objects, "Secret"));
+    assertEquals(List.of(), all(objects, "Certificate"));
+    String pod = template(objects).toString().replace("\"", "");
+    assertTrue(pod.contains("configMap:{name:c,items:[{key:roots.pem,path:ca.crt}]"), pod);
+    assertTrue(pod.contains("secret:{name:b,items:[{key:ca.crt,path:peer-ca.crt}]"), pod);
+    assertTrue(pod.contains("E2D_PEER_CA_CERT,value:/etc/e2d/pki/peer-ca.crt"), pod);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "standby, standby.follow=s3://a",
+    "companion, 'companion.of=k3s,companion.saveFiles=true'"
+  })
+  void noUpgradeLosesABackupKey(String name, String values) throws Exception {
+    String secrets = namespace("key-" + name) + "/secrets/";
+    String secret = "{metadata: {name: %s}, stringData: {%s: \"%s\"}}";
+    server.must("POST", secrets, secret.formatted("old", "keys", "a".repeat(64)));
+    server.must("POST", secrets, secret.formatted("new", "keys", "b".repeat(64)));
+    server.must("POST", secrets, secret.formatted("misnamed", "key", "a".repeat(64)));
+    String lines = "b".repeat(64) + "\\r\\n" + "a".repeat(64);
+    server.must("POST", secrets, secret.formatted("both", "keys", lines));
+    String upgrade =
+        "upgrade -i etcd -n key-%s --set %s,backup.url=s3://b,backup.encryption=true,backup.keySecret="
+            .formatted(name, values);
+
+    assertRefused(helm4.onChart(upgrade + "misnamed"), "lacks the entry");
+    assertTrue(helm4.onChart(upgrade + "old").orFail().contains("copy of the Secret old"));
+    assertRefused(helm4.onChart(upgrade), "unreadable without the keys in the secret old");
+    assertRefused(helm4.onChart(upgrade + "new"), "unreadable without the keys in the secret old");
+    helm4.onChart(upgrade + "both").orFail();
+  }
+
+  @Test
+  void aCompanionKeepsTheCaOfItsEarlierBackups() throws Exception {
+    String secrets = namespace("earlier-key") + "/secrets/";
+    server.must("POST", secrets, "{metadata: {name: ca}}");
+    String upgrade =
+        "upgrade -i e2d -n earlier-key --set companion.of=k3s,backup.url=s3://b,backup.encryption=true,";
+    helm3.onChart(upgrade + "tls.existingSecret=ca").orFail();
+    assertRefused(helm3.onChart(upgrade + "backup.keySecret=key"), "without the CA key");
+    helm3.onChart(upgrade + "backup.keySecret=key,tls.existingSecret=ca").orFail();
+    server.must("DELETE", secrets + "ca", "");
+    helm3.onChart(upgrade + "backup.keySecret=key").orFail();
   }
 
   @Test
@@ -422,11 +538,14 @@ class ChartIT {
   }
 
   /** With --reuse-values, Helm leaves out the defaults that the old chart did not have. */
-  @Test
-  void theValuesOfTheFirstReleaseAreEnough() {
-    String values = "companion.of=kubeadm,backup.url=s3://b";
+  @ParameterizedTest
+  @ValueSource(strings = {"companion.of=kubeadm,backup.url=s3://b", "tls.existingSecret=ca"})
+  void theValuesOfTheFirstReleaseAreEnough(String values) {
     String absent =
-        ",companion.saveFiles=null,companion.extraPaths=null,companion.certificatesDir=null";
+        ",companion.saveFiles=null,companion.extraPaths=null,companion.certificatesDir=null,"
+            + "backup.keySecret=null,tls.certManager.issuerRef=null,tls.certManager.spec=null,"
+            + "tls.serverSecret=null,tls.peerSecret=null,tls.peerCommonName=null,tls.caCert=null,"
+            + "tls.peerCaCert=null,tls.allowAllClients=null";
     assertEquals(
         helm3.onChart("template e2d", "--set", values).orFail(),
         helm3.onChart("template e2d", "--set", values + absent).orFail());
