@@ -56,6 +56,8 @@ listen:
 #  serverKey: /etc/e2d/pki/server.key
 #  peerCert: /etc/e2d/pki/peer.crt
 #  peerKey: /etc/e2d/pki/peer.key
+  # A separate CA for the peer certificates keeps clients away from the peer and gossip ports.
+#  peerCaCert: /etc/e2d/pki/peer-ca.crt
   # If true, etcd also accepts clients without TLS.
 #  plainClients: false
   # Enable this only while you migrate a running cluster to TLS.

@@ -16,7 +16,6 @@ import java.time.Duration;
  * @param readingLifetime how long the result of reading the cluster's state stays valid
  * @param operatorRecovers whether the nodes wait for the operator, instead of recovering
  *     automatically, when a majority of the members have lost their data
- * @param sendsBackups whether a node that cannot read a backup receives it from a node that can
  * @param heals whether the node acts on unhealthy members, instead of only warning about them
  * @param zone the configured zone of this node; empty to use the zone that the platform reports
  * @param keepsVolume whether a terminated machine's data comes back on the machine that replaces it
@@ -32,7 +31,6 @@ public record ClusterSpec(
     boolean hasDataOfAnotherMachine,
     Duration readingLifetime,
     boolean operatorRecovers,
-    boolean sendsBackups,
     boolean heals,
     String zone,
     boolean keepsVolume,
@@ -51,7 +49,6 @@ public record ClusterSpec(
         Duration.ofSeconds(10),
         false,
         true,
-        true,
         "",
         false,
         false);
@@ -68,7 +65,6 @@ public record ClusterSpec(
         hasDataOfAnotherMachine,
         readingLifetime,
         operatorRecovers,
-        sendsBackups,
         heals,
         inZone,
         volumeIsKept,
@@ -86,7 +82,6 @@ public record ClusterSpec(
         hasDataOfAnotherMachine,
         readingLifetime,
         operatorRecovers,
-        sendsBackups,
         heals,
         zone,
         keepsVolume,
@@ -104,7 +99,6 @@ public record ClusterSpec(
         hasDataOfAnotherMachine,
         readingLifetime,
         operator,
-        sendsBackups,
         heals,
         zone,
         keepsVolume,
@@ -122,26 +116,7 @@ public record ClusterSpec(
         hasDataOfAnotherMachine,
         readingLifetime,
         operatorRecovers,
-        sendsBackups,
         acts,
-        zone,
-        keepsVolume,
-        sizeUndecided);
-  }
-
-  /** Returns a copy with {@code sendsBackups} changed. */
-  public ClusterSpec withSendingBackups(boolean sends) {
-    return new ClusterSpec(
-        requiredClusterSize,
-        clusterToken,
-        bootstrapTimeout,
-        healthTimeout,
-        presence,
-        hasDataOfAnotherMachine,
-        readingLifetime,
-        operatorRecovers,
-        sends,
-        heals,
         zone,
         keepsVolume,
         sizeUndecided);
@@ -161,7 +136,6 @@ public record ClusterSpec(
         other,
         readingLifetime,
         operatorRecovers,
-        sendsBackups,
         heals,
         zone,
         keepsVolume,

@@ -205,7 +205,7 @@ public final class Keys {
       key("tls.caCert", "E2D_CA_CERT", Syntax.<Optional<Path>>dependent(TEXT))
           .inAlpha("caCert")
           .effect(Effect.IN_TURN)
-          .property("caCert", Pid.ETCD, Pid.CERTIFICATES, Pid.DB, Pid.WEB)
+          .property("caCert", Pid.ETCD, Pid.CERTIFICATES, Pid.DB, Pid.WEB, Pid.GOSSIP)
           .means("CA certificate file.");
 
   public static final Key<Optional<Path>> CA_KEY =
@@ -240,16 +240,25 @@ public final class Keys {
           .defaultInWords("generated")
           .inAlpha("peerCert")
           .effect(Effect.IN_TURN)
-          .property("peerCert", Pid.ETCD, Pid.CERTIFICATES)
-          .means("Certificate file that etcd presents to peers.");
+          .property("peerCert", Pid.ETCD, Pid.CERTIFICATES, Pid.GOSSIP)
+          .means(
+              "Certificate file that etcd presents to peers. Without `tls.caKey`, it also secures gossip.");
 
   public static final Key<Optional<Path>> PEER_KEY =
       key("tls.peerKey", "E2D_PEER_KEY", Syntax.<Optional<Path>>dependent(TEXT))
           .defaultInWords("generated")
           .inAlpha("peerKey")
           .effect(Effect.IN_TURN)
-          .property("peerKey", Pid.ETCD, Pid.CERTIFICATES)
+          .property("peerKey", Pid.ETCD, Pid.CERTIFICATES, Pid.GOSSIP)
           .means("Private key file for `tls.peerCert`.");
+
+  public static final Key<Optional<Path>> PEER_CA_CERT =
+      key("tls.peerCaCert", "E2D_PEER_CA_CERT", Syntax.<Optional<Path>>dependent(TEXT))
+          .defaultInWords("`tls.caCert`")
+          .effect(Effect.IN_TURN)
+          .property("peerCaCert", Pid.ETCD, Pid.GOSSIP)
+          .means(
+              "Certificate file of a [separate CA](../operate/company-ca.md#close-the-peer-port) for `tls.peerCert`.");
 
   public static final Key<Duration> CERT_LIFE =
       key("tls.certLife", "E2D_CERT_LIFE", Syntax.<Duration>dependent(LITERAL))

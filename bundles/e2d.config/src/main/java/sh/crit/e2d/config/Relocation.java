@@ -238,6 +238,7 @@ public final class Relocation {
       return;
     }
     PAIRS.forEach(draft::remove);
+    draft.remove(Keys.PEER_CA_CERT);
     if (text(Keys.CERT_LIFE).equals("0")) {
       draft.remove(Keys.CERT_LIFE);
     }

@@ -197,22 +197,6 @@ class FileSourceTest {
   }
 
   @Test
-  void warnsOfFilesThatEtcdWouldMiss() throws IOException {
-    Path list = directory.resolve("ca.crl");
-    Path file =
-        Files.writeString(
-            directory.resolve("e2d.yaml"),
-            "apiVersion: e2d.crit.sh/v1beta1\netcd: {flags: {client-crl-file: " + list + "}}\n");
-    assertEquals(
-        List.of(
-            file
-                + ":2: etcd.flags.client-crl-file: "
-                + list
-                + " does not exist; create it, or write another path"),
-        warnings(file));
-  }
-
-  @Test
   void refusesAPathWithATilde() throws IOException {
     Path file = Files.writeString(directory.resolve("e2d.yaml"), "dataDir: ~/data\n");
     assertEquals(

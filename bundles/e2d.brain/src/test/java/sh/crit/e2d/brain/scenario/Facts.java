@@ -57,7 +57,7 @@ final class Facts {
   private boolean sizeUndecided;
   private int size = 3;
   private boolean operatorRecovers;
-  private boolean sendsBackups = true;
+
   private String token = "t";
   private int node = 1;
   private String name = "n1";
@@ -104,7 +104,6 @@ final class Facts {
   private ClusterSpec spec() {
     return ClusterSpec.of(size, token, Duration.ofMinutes(30), Duration.ofMinutes(5))
         .withOperatorRecovering(operatorRecovers)
-        .withSendingBackups(sendsBackups)
         .withSizeUndecided(sizeUndecided)
         .withMachine(zone, keepsVolume)
         .withDataOfAnotherMachine(ofAnotherMachine);
@@ -168,7 +167,7 @@ final class Facts {
       }
       case "token" -> token = words.take("a token");
       case "operator-recovers" -> operatorRecovers = true;
-      case "sends-no-backups" -> sendsBackups = false;
+
       case "data-of-another-machine" -> ofAnotherMachine = true;
       case "platform" -> machines.add(words);
       case "zone" -> zone = words.take("a zone");

@@ -37,6 +37,9 @@ public @interface EtcdConfig {
       description = "PEM file of the CA that signs the certificates of clients and peers")
   String caCert() default "";
 
+  @AttributeDefinition(description = "PEM file of a separate CA for peers")
+  String peerCaCert() default "";
+
   @AttributeDefinition(description = "PEM file of the certificate for the client port")
   String serverCert() default "";
 

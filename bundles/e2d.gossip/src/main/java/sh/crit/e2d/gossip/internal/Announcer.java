@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.internal.cluster.NodeInfo;
@@ -38,6 +39,7 @@ final class Announcer {
   private final LongSupplier clock;
   private final GroupJoiner membership;
   private final PeerSightings sightings;
+  private final Supplier<Optional<String>> peerName;
   private final UnjoinedPeers unjoinedPeers;
   private final Worker worker = new Worker("e2d-gossip-send", "the gossip sender", Loop.BRIEF);
   private final RepeatedStates written = new RepeatedStates();
@@ -50,7 +52,12 @@ final class Announcer {
   /**
    * @param clock nanoseconds of e2d's monotonic clock
    */
-  Announcer(LongSupplier clock, GroupJoiner membership, PeerSightings sightings) {
+  Announcer(
+      LongSupplier clock,
+      GroupJoiner membership,
+      PeerSightings sightings,
+      Supplier<Optional<String>> peerName) {
+    this.peerName = peerName;
     this.clock = clock;
     this.membership = membership;
     this.sightings = sightings;
@@ -205,7 +212,9 @@ final class Announcer {
     // Base the sequence number on the clock, so that it keeps growing if this OSGi bundle restarts.
     // The node's instance ID stays the same then, so peers would ignore lower numbers.
     lastSequence = Math.max(lastSequence + 1, clock.getAsLong());
-    byte[] message = written.encode(lastSequence, info.get());
+    byte[] message =
+        written.encode(
+            new GossipMessage(GossipMessage.SCHEMA, lastSequence, info.get(), peerName.get()));
     if (message.length > GossipMessage.MAX_BYTES) {
       String before = problem;
       problem =

@@ -1,8 +1,10 @@
 package sh.crit.e2d.gossip.internal;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.osgi.framework.BundleContext;
@@ -12,14 +14,22 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.util.tracker.ServiceTracker;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.crypto.ClusterKeys;
+import sh.crit.e2d.internal.etcd.client.EtcdCluster;
+import sh.crit.e2d.internal.etcd.client.EtcdKeys;
+import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.PeerCertificates;
 import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.runtime.Loop;
 
 /**
  * Provides gossip as an OSGi service. {@link ClusterKeys} is needed only if a CA key is configured,
@@ -27,15 +37,20 @@ import sh.crit.e2d.internal.gossip.Questions;
  * {@code ClusterKeys} is missing or being replaced.
  */
 @Component(
-    service = {Gossip.class, Questions.class},
+    service = {Gossip.class, Questions.class, PeerCertificates.class},
     immediate = true,
     configurationPid = "sh.crit.e2d.gossip",
     configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = GossipSettings.Config.class)
-public final class GossipComponent implements Gossip, Questions {
+public final class GossipComponent implements Gossip, Questions, PeerCertificates {
+  private static final Logger LOG = LoggerFactory.getLogger(GossipComponent.class);
   private static final long KEYS_TIMEOUT_MILLIS = 2_000;
 
   private final ServiceTracker<ClusterKeys, ClusterKeys> keys;
+  private final ServiceTracker<EtcdCluster, EtcdCluster> cluster;
+  private final ServiceTracker<EtcdKeys, EtcdKeys> etcdKeys;
+  private final Loop fallback =
+      new Loop("the check for members without TLS", Loop.LASTING, LOG::error);
   private final GossipNode node;
 
   /**
@@ -54,10 +69,41 @@ public final class GossipComponent implements Gossip, Questions {
                 .<GossipCredentials>map(key -> new CaKeyCredentials(key, () -> service(key)))
                 .orElse(GossipCredentials.NONE),
             System::nanoTime);
+    this.cluster = new ServiceTracker<>(context, EtcdCluster.class, null);
+    this.etcdKeys = new ServiceTracker<>(context, EtcdKeys.class, null);
+    if (node.state().secured()) {
+      NodeMemory.ofNode(context::getProperty)
+          .ifPresent(memory -> startFallback(memory, settings, config.clientTls()));
+    }
+  }
+
+  private void startFallback(NodeMemory memory, GossipSettings settings, boolean clientTls) {
+    if (settings.caKey().isPresent()) {
+      // Removing the CA key later must not allow plain gossip.
+      PlainFallback.save(memory.securedGossip());
+      return;
+    }
+    cluster.open();
+    etcdKeys.open();
+    Path member = new NodeFiles(memory.dataDir()).member();
+    PlainFallback rule =
+        new PlainFallback(
+            node,
+            new GossipMarker(cluster::getService, etcdKeys::getService, clientTls),
+            memory.securedGossip(),
+            () -> Files.exists(member),
+            System::nanoTime);
+    Thread.ofPlatform()
+        .daemon()
+        .name("e2d-gossip-fallback")
+        .start(() -> fallback.repeat(Duration.ZERO, _ -> rule.review(), Duration.ofSeconds(2)));
   }
 
   @Deactivate
   void deactivate() {
+    fallback.close();
+    cluster.close();
+    etcdKeys.close();
     node.close();
     keys.close();
   }
@@ -109,6 +155,11 @@ public final class GossipComponent implements Gossip, Questions {
   @Override
   public List<PeerSighting> sightings() {
     return node.sightings();
+  }
+
+  @Override
+  public Map<String, String> commonNames() {
+    return node.commonNames();
   }
 
   @Override

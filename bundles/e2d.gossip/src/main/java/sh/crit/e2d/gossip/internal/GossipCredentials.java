@@ -4,16 +4,16 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import sh.crit.e2d.api.error.E2dException;
 
-/** Supplies the TLS context that secures gossip. */
+/** Supplies the TLS context with which the CA key secures gossip. */
 @FunctionalInterface
 interface GossipCredentials {
-  /** For gossip that is not secured. */
+  /** For a node without a CA key. */
   GossipCredentials NONE = Optional::empty;
 
   /**
    * Loads the TLS context. Called before each attempt to join the gossip group.
    *
-   * @return empty only if gossip is configured to be unsecured
+   * @return empty only if no CA key is configured
    * @throws E2dException if gossip must be secured and cannot be; the node then sends nothing
    */
   Optional<SSLContext> load() throws E2dException;

@@ -31,8 +31,11 @@ import sh.crit.e2d.internal.cluster.RecoveryBallot;
  * @param sequence a number that grows with every message of an e2d process, even if this OSGi
  *     bundle restarts
  * @param node the sender's state
+ * @param peerName the common name of the sender's peer certificate; empty if it has no such
+ *     certificate, or runs e2d 1.1.0
  */
-record GossipMessage(int schema, long sequence, NodeInfo node) {
+record GossipMessage(int schema, long sequence, NodeInfo node, Optional<String> peerName) {
+
   /**
    * The schema that this version writes. e2d 1.1.0 sends no requests to nodes with a lower schema.
    */
@@ -44,6 +47,7 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
    */
   static final int MAX_BYTES = 256 * 1024;
 
+  private static final Type NAME = new TypeToken<Optional<String>>() {}.getType();
   private static final Type RECOVERY = new TypeToken<Optional<RecoveryBallot>>() {}.getType();
 
   private static final Type IN_PLACE_RESTORE =
@@ -71,6 +75,8 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
       new GsonBuilder()
           .disableHtmlEscaping()
           .registerTypeAdapter(String.class, text())
+          .registerTypeAdapter(NAME, writer())
+          .registerTypeAdapter(NAME, reader(String.class))
           .registerTypeAdapter(RECOVERY, writer())
           .registerTypeAdapter(RECOVERY, reader(RecoveryBallot.class))
           .registerTypeAdapter(IN_PLACE_RESTORE, writer())
@@ -102,6 +108,10 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
           return type.getRecordComponents();
         }
       };
+
+  GossipMessage {
+    peerName = peerName == null ? Optional.empty() : peerName;
+  }
 
   private static JsonSerializer<Optional<?>> writer() {
     return (value, type, context) -> context.serialize(value.orElse(null));
@@ -138,7 +148,12 @@ record GossipMessage(int schema, long sequence, NodeInfo node) {
   }
 
   static GossipMessage of(long sequence, NodeInfo node) {
-    return new GossipMessage(SCHEMA, sequence, node);
+    return new GossipMessage(SCHEMA, sequence, node, Optional.empty());
+  }
+
+  /** Returns the same state with another sequence number. */
+  GossipMessage at(long other) {
+    return new GossipMessage(schema, other, node, peerName);
   }
 
   byte[] encode() {

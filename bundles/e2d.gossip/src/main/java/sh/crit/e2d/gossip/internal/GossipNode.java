@@ -1,8 +1,11 @@
 package sh.crit.e2d.gossip.internal;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -12,9 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.gossip.internal.link.MismatchedPeers;
+import sh.crit.e2d.gossip.internal.link.TlsProbe;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.PeerCertificates;
 import sh.crit.e2d.internal.gossip.Questions;
 
 /**
@@ -24,11 +29,12 @@ import sh.crit.e2d.internal.gossip.Questions;
  * <p>Sending, joining the group and resolving host names each have their own thread. Messages
  * arrive on JGroups' threads.
  */
-final class GossipNode implements Gossip, AutoCloseable {
+final class GossipNode implements Gossip, PeerCertificates, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GossipNode.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  private final boolean secured;
+  private final LinkPolicy policy;
+  private final HostPort bind;
   private final boolean onLoopback;
   private final PeerSightings sightings;
   private final MismatchedPeers mismatches;
@@ -37,6 +43,7 @@ final class GossipNode implements Gossip, AutoCloseable {
   private final Announcer announcer;
   private final RequestReply requestReply;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private volatile String obstacle = "";
 
   /**
    * @param clock nanoseconds of e2d's monotonic clock
@@ -53,21 +60,22 @@ final class GossipNode implements Gossip, AutoCloseable {
       GossipCredentials credentials,
       LongSupplier clock,
       Duration interval) {
-    this.secured = settings.caKey().isPresent() && !settings.plaintext();
+    this.policy = new LinkPolicy(settings, credentials, clock);
+    this.bind = settings.bind();
     this.onLoopback = settings.isOnLoopback();
     this.sightings = new PeerSightings(clock);
     this.mismatches = new MismatchedPeers(clock);
     this.throttle = new Throttle(clock, Duration.ofMinutes(1));
-    if (!secured && !onLoopback) {
+    if (!policy.isSecured() && !onLoopback) {
       LOG.warn(
           "gossip is NOT SECURED: anyone who can reach {} can read and forge messages; {}",
           settings.bind(),
-          settings.caKey().isPresent() ? "remove allowPlaintext" : "set caKey");
+          settings.plaintext() ? "remove tls.allowPlaintext" : "set tls.caKey or tls.peerCert");
     }
     this.membership =
-        new GroupJoiner(settings, credentials, this::knownPeers, mismatches, new Receiver());
-    this.announcer = new Announcer(clock, membership, sightings);
-    this.requestReply = new RequestReply(secured, clock, new GroupTransport(membership));
+        new GroupJoiner(settings, policy, this::knownPeers, mismatches, new Receiver());
+    this.announcer = new Announcer(clock, membership, sightings, policy::peerName);
+    this.requestReply = new RequestReply(policy::isSecured, clock, new GroupTransport(membership));
     announcer.start(interval, this::expire);
     membership.start();
   }
@@ -104,12 +112,14 @@ final class GossipNode implements Gossip, AutoCloseable {
         Stream.of(
                 membership.problem(),
                 announcer.problem(),
+                policy.problem(),
+                obstacle,
                 mismatches.problem(alone),
                 alone ? membership.unresolved() : "")
             .filter(each -> !each.isEmpty())
             .findFirst()
             .orElse("");
-    return new State(membership.listening().isPresent(), secured, problem);
+    return new State(membership.listening().isPresent(), policy.isSecured(), problem);
   }
 
   @Override
@@ -127,6 +137,52 @@ final class GossipNode implements Gossip, AutoCloseable {
         listeners.remove(listener);
       }
     };
+  }
+
+  @Override
+  public Map<String, String> commonNames() {
+    return sightings.peerNames();
+  }
+
+  /** Whether a node has answered this one recently that it has no TLS. */
+  boolean hasPlainPeer() {
+    return mismatches.hasPlainPeer();
+  }
+
+  /** Accepts plain connections although this node has a peer certificate. */
+  void admitPlain() {
+    policy.admitPlain();
+  }
+
+  /** Closes all plain connections, and accepts no more. */
+  void refusePlain() {
+    obstacle = "";
+    policy.refusePlain(() -> {
+      membership.listening().ifPresent(group -> group.links().closeUnfit());
+      // A secured node trusts restore commands. Its real peers repeat theirs within seconds.
+      sightings.forget(node -> node.rewind().isPresent());
+    });
+  }
+
+  /** Whether this node and each of these nodes accept each other's peer certificate. */
+  boolean speaksTlsWith(List<NodeInfo> nodes) {
+    // Calling a node without TLS would only make it warn.
+    if (!nodes.stream().map(NodeInfo::peerUrl).allMatch(commonNames()::containsKey)) {
+      obstacle = "";
+      return false;
+    }
+    obstacle = nodes.stream().flatMap(node -> obstacle(node).stream()).findFirst().orElse("");
+    return obstacle.isEmpty();
+  }
+
+  private Optional<String> obstacle(NodeInfo node) {
+    try {
+      InetAddress source = GroupJoiner.resolve(bind).getAddress();
+      return TlsProbe.obstacle(
+          policy.identity().orElseThrow(), source, GroupJoiner.resolve(node.gossip()));
+    } catch (UnknownHostException e) {
+      return Optional.of("cannot resolve " + e.getMessage());
+    }
   }
 
   Questions questions() {
@@ -208,7 +264,7 @@ final class GossipNode implements Gossip, AutoCloseable {
     }
 
     private void take(Group.Peer from, GossipMessage message) {
-      PeerSightings.Effect effect = sightings.update(message.node(), message.sequence());
+      PeerSightings.Effect effect = sightings.update(message);
       if (effect != PeerSightings.Effect.STALE) {
         requestReply.received(from, message);
       }

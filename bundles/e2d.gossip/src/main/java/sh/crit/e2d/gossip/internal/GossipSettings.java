@@ -1,12 +1,16 @@
 package sh.crit.e2d.gossip.internal;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.HostPort;
+import sh.crit.e2d.gossip.internal.link.PeerIdentity;
+import sh.crit.e2d.transport.tls.PortRules;
+import sh.crit.e2d.transport.tls.PortTrust;
 
 /**
  * The validated configuration of gossip.
@@ -14,10 +18,20 @@ import sh.crit.e2d.api.model.HostPort;
  * @param bind where to listen; {@code 0.0.0.0} and {@code ::} mean all interfaces. With NAT this
  *     differs from the advertised address
  * @param advertised the address that peers connect to
- * @param caKey the file with the CA key that secures gossip; empty if gossip is not secured
- * @param plaintext whether nodes without a CA key are accepted as well
+ * @param caKey the file with the CA key that secures gossip
+ * @param peerCert the peer certificate, which secures gossip if there is no CA key
+ * @param plaintext whether nodes that are secured differently or not at all are accepted as well
  */
-record GossipSettings(HostPort bind, HostPort advertised, Optional<Path> caKey, boolean plaintext) {
+record GossipSettings(
+    HostPort bind,
+    HostPort advertised,
+    Optional<Path> caKey,
+    Optional<PeerIdentity.Settings> peerCert,
+    boolean plaintext) {
+  /** Whether gossip may use the peer certificate. */
+  boolean usesPeerCert() {
+    return peerCert.isPresent() && (caKey.isEmpty() || plaintext);
+  }
 
   /**
    * Whether gossip listens only on loopback. Names are not resolved, so any name but "localhost"
@@ -33,7 +47,18 @@ record GossipSettings(HostPort bind, HostPort advertised, Optional<Path> caKey, 
         address("listen.gossip", bindHost, config.bindPort()),
         address("host", config.advertisedHost().trim(), config.advertisedPort()),
         config.caKey().isBlank() ? Optional.empty() : Optional.of(Path.of(config.caKey())),
+        config.peerCert().isBlank() ? Optional.empty() : Optional.of(peerCert(config)),
         config.plaintext());
+  }
+
+  private static PeerIdentity.Settings peerCert(Config config) {
+    return new PeerIdentity.Settings(
+        Path.of(config.peerCert()),
+        Path.of(config.peerKey()),
+        new PortTrust(
+            Path.of(config.peerCaCert().isBlank() ? config.caCert() : config.peerCaCert()),
+            PortRules.ofPeers(List.of(config.portRules()))),
+        Path.of(config.caCert()));
   }
 
   private static HostPort address(String key, String host, int port) throws E2dException {
@@ -64,10 +89,29 @@ record GossipSettings(HostPort bind, HostPort advertised, Optional<Path> caKey, 
     @AttributeDefinition(description = "The port that peers connect to")
     int advertisedPort() default 7980;
 
-    @AttributeDefinition(description = "PEM file of the CA key; empty: gossip is not secured")
+    @AttributeDefinition(
+        description = "PEM file of the CA key; empty: the peer certificate is used")
     String caKey() default "";
 
-    @AttributeDefinition(description = "Whether nodes without a CA key are accepted as well")
+    @AttributeDefinition(description = "PEM file of the peer certificate; empty for none")
+    String peerCert() default "";
+
+    @AttributeDefinition(description = "PEM file of its private key")
+    String peerKey() default "";
+
+    @AttributeDefinition(description = "PEM file of the CA of clients, and by default of peers")
+    String caCert() default "";
+
+    @AttributeDefinition(description = "PEM file of a separate CA of peers")
+    String peerCaCert() default "";
+
+    @AttributeDefinition(description = "etcd's flags that restrict certificates, name=value")
+    String[] portRules() default {};
+
+    @AttributeDefinition(description = "Whether etcd serves clients with TLS")
+    boolean clientTls() default false;
+
+    @AttributeDefinition(description = "Whether nodes that are secured differently are accepted")
     boolean plaintext();
   }
 }

@@ -241,7 +241,7 @@ final class Group implements AutoCloseable {
     }
   }
 
-  private LinkFactory links() {
+  LinkFactory links() {
     return (LinkFactory) channel.getProtocolStack().getTransport().getSocketFactory();
   }
 

@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
@@ -49,7 +48,7 @@ final class GroupJoiner {
   private static final int MAX_ADDRESSES = 256;
 
   private final GossipSettings settings;
-  private final GossipCredentials credentials;
+  private final LinkPolicy policy;
   private final Group.Listener listener;
   private final Supplier<List<HostPort>> knownPeers;
   private final MismatchedPeers mismatches;
@@ -74,13 +73,13 @@ final class GroupJoiner {
    */
   GroupJoiner(
       GossipSettings settings,
-      GossipCredentials credentials,
+      LinkPolicy policy,
       Supplier<List<HostPort>> knownPeers,
       MismatchedPeers mismatches,
       Group.Listener listener) {
     this.mismatches = mismatches;
     this.settings = settings;
-    this.credentials = credentials;
+    this.policy = policy;
     this.knownPeers = knownPeers;
     this.listener = listener;
   }
@@ -90,6 +89,7 @@ final class GroupJoiner {
     worker.runIn(JOIN_DELAY, this::ensureJoined);
     worker.runEvery(() -> group().isPresent() ? CHECK : RETRY, this::ensureJoined);
     names.runEvery(() -> RESOLVE, this::resolve);
+    worker.runEvery(() -> CHECK, policy::review);
   }
 
   void seeds(List<HostPort> addresses) {
@@ -193,15 +193,14 @@ final class GroupJoiner {
     if (closed) {
       return;
     }
-    if (group().isPresent() && !credentials.isWithdrawn()) {
+    if (group().isPresent() && !policy.isWithdrawn()) {
       group.ifPresent(Group::checkComplete);
       return;
     }
     group.ifPresent(Group::close);
     group = Optional.empty();
     try {
-      Optional<SSLContext> tls = credentials.load();
-      Group joined = Group.prepare(config(tls), listener);
+      Group joined = Group.prepare(config(policy.load()), listener);
       group = Optional.of(joined);
       joined.join();
       problem = "";
@@ -221,14 +220,10 @@ final class GroupJoiner {
     }
   }
 
-  private Group.Config config(Optional<SSLContext> tls) throws IOException {
+  private Group.Config config(Security security) throws IOException {
     InetSocketAddress bind = resolve(settings.bind());
     return new Group.Config(
-        bind,
-        resolve(settings.advertised()),
-        new Security(tls, settings.plaintext(), System::nanoTime),
-        this::addresses,
-        mismatches);
+        bind, resolve(settings.advertised()), security, this::addresses, mismatches);
   }
 
   private String explain(Exception failure) {

@@ -3,11 +3,14 @@ package sh.crit.e2d.gossip.internal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.cluster.PeerSighting;
 
@@ -37,7 +40,7 @@ final class PeerSightings {
     }
   }
 
-  private record Entry(PeerSighting sighting, long sequence) {}
+  private record Entry(PeerSighting sighting, long sequence, Optional<String> peerName) {}
 
   /**
    * @param clock nanoseconds of e2d's monotonic clock
@@ -59,7 +62,9 @@ final class PeerSightings {
   }
 
   /** Records a peer's message, unless it is older than the last one. */
-  synchronized Effect update(NodeInfo info, long sequence) {
+  synchronized Effect update(GossipMessage message) {
+    NodeInfo info = message.node();
+    long sequence = message.sequence();
     long now = clock.getAsLong();
     Key key = Key.of(info);
     Entry previous = entries.get(key);
@@ -73,7 +78,7 @@ final class PeerSightings {
       retireOthersAt(info, now);
       freeUpSpace();
     }
-    entries.put(key, new Entry(new PeerSighting(info, now), sequence));
+    entries.put(key, new Entry(new PeerSighting(info, now), sequence, message.peerName()));
     if (previous == null) {
       return Effect.NEW;
     }
@@ -93,6 +98,21 @@ final class PeerSightings {
     List<PeerSighting> all = new ArrayList<>(entries.size());
     entries.values().forEach(entry -> all.add(entry.sighting()));
     return List.copyOf(all);
+  }
+
+  /** Returns the common name of each peer's certificate, by peer URL. */
+  synchronized Map<String, String> peerNames() {
+    Map<String, String> names = new HashMap<>();
+    entries
+        .values()
+        .forEach(entry ->
+            entry.peerName().ifPresent(name -> names.put(entry.sighting().info().peerUrl(), name)));
+    return names;
+  }
+
+  /** Removes the entries of these peers, until their next message. */
+  synchronized void forget(Predicate<NodeInfo> peers) {
+    entries.values().removeIf(entry -> peers.test(entry.sighting().info()));
   }
 
   private boolean isRetired(Key key, long now) {

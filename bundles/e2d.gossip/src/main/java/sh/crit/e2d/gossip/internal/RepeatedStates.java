@@ -7,7 +7,6 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Optional;
-import sh.crit.e2d.internal.cluster.NodeInfo;
 
 /**
  * Encodes and decodes {@link GossipMessage}s, and caches recent node states with their encoded
@@ -34,17 +33,17 @@ final class RepeatedStates {
    */
   @SuppressWarnings("ArrayRecordComponent") // The records are never compared, so an array component
   // is harmless.
-  private record Known(NodeInfo node, byte[] rest) {}
+  private record Known(GossipMessage message, byte[] rest) {}
 
   /** Returns the same bytes as {@link GossipMessage#encode}. */
-  byte[] encode(long sequence, NodeInfo node) {
-    Optional<Known> before = find(node);
+  byte[] encode(GossipMessage message) {
+    Optional<Known> before = find(message);
     if (before.isEmpty()) {
-      byte[] bytes = GossipMessage.of(sequence, node).encode();
-      keep(node, bytes, afterSequence(bytes, 0, bytes.length), bytes.length);
+      byte[] bytes = message.encode();
+      keep(message, bytes, afterSequence(bytes, 0, bytes.length), bytes.length);
       return bytes;
     }
-    byte[] number = Long.toString(sequence).getBytes(StandardCharsets.UTF_8);
+    byte[] number = Long.toString(message.sequence()).getBytes(StandardCharsets.UTF_8);
     byte[] rest = before.get().rest();
     return ByteBuffer.allocate(HEAD.length + number.length + rest.length)
         .put(HEAD)
@@ -57,16 +56,16 @@ final class RepeatedStates {
   GossipMessage decode(byte[] bytes, int offset, int length) throws IOException {
     int end = offset + length;
     int rest = afterSequence(bytes, offset, end);
-    Optional<NodeInfo> node = rest < 0 ? Optional.empty() : find(bytes, rest, end);
-    if (node.isEmpty()) {
+    Optional<GossipMessage> same = rest < 0 ? Optional.empty() : find(bytes, rest, end);
+    if (same.isEmpty()) {
       GossipMessage message = GossipMessage.decode(bytes, offset, length);
-      keep(message.node(), bytes, rest, end);
+      keep(message, bytes, rest, end);
       return message;
     }
     int from = offset + HEAD.length;
     try {
       String number = new String(bytes, from, rest - from, StandardCharsets.UTF_8);
-      return GossipMessage.of(Long.parseLong(number), node.get());
+      return same.get().at(Long.parseLong(number));
     } catch (NumberFormatException e) {
       return GossipMessage.decode(bytes, offset, length);
     }
@@ -87,23 +86,24 @@ final class RepeatedStates {
     return at < end && bytes[at] == ',' ? at : -1;
   }
 
-  private synchronized void keep(NodeInfo node, byte[] bytes, int rest, int end) {
+  private synchronized void keep(GossipMessage message, byte[] bytes, int rest, int end) {
     if (rest >= 0 && end - rest <= MAX) {
-      known.addFirst(new Known(node, Arrays.copyOfRange(bytes, rest, end)));
+      known.addFirst(new Known(message, Arrays.copyOfRange(bytes, rest, end)));
       if (known.size() > KEPT) {
         known.removeLast();
       }
     }
   }
 
-  private synchronized Optional<Known> find(NodeInfo node) {
-    return Optional.ofNullable(known.peekFirst()).filter(last -> last.node().equals(node));
+  private synchronized Optional<Known> find(GossipMessage message) {
+    return Optional.ofNullable(known.peekFirst())
+        .filter(last -> last.message().at(message.sequence()).equals(message));
   }
 
-  private synchronized Optional<NodeInfo> find(byte[] bytes, int from, int to) {
+  private synchronized Optional<GossipMessage> find(byte[] bytes, int from, int to) {
     for (Known each : known) {
       if (Arrays.equals(each.rest(), 0, each.rest().length, bytes, from, to)) {
-        return Optional.of(each.node());
+        return Optional.of(each.message());
       }
     }
     return Optional.empty();

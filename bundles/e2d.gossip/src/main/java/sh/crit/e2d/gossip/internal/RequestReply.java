@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +66,7 @@ final class RequestReply implements Questions, AutoCloseable {
    * @param secured whether every peer has proven that it belongs to the cluster
    * @param clock the clock, in nanoseconds, that numbers this node's gossip messages
    */
-  RequestReply(boolean secured, LongSupplier clock, Transport transport) {
+  RequestReply(BooleanSupplier secured, LongSupplier clock, Transport transport) {
     this.transport = transport;
     this.responders = new Responders(secured, clock);
     this.lastId = new AtomicLong(clock.getAsLong());

@@ -10,6 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -45,7 +46,7 @@ final class Responders implements AutoCloseable {
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-  private final boolean secured;
+  private final BooleanSupplier secured;
   private final LongSupplier clock;
   private final Map<String, Entry> entries = new ConcurrentHashMap<>();
   private final ThreadPoolExecutor threads =
@@ -67,7 +68,7 @@ final class Responders implements AutoCloseable {
     Reply answer(Optional<NodeInfo> from, String text) throws E2dException;
   }
 
-  Responders(boolean secured, LongSupplier clock) {
+  Responders(BooleanSupplier secured, LongSupplier clock) {
     this.secured = secured;
     this.clock = clock;
     queue.allowCoreThreadTimeOut(true);
@@ -120,11 +121,11 @@ final class Responders implements AutoCloseable {
     Entry entry = entries.get(question.topic());
     if (entry == null) {
       reply.accept(Reply.of(Outcome.UNKNOWN, "does not support this request"));
-    } else if (entry.asker() == Asker.CLUSTER && !secured) {
+    } else if (entry.asker() == Asker.CLUSTER && !secured.getAsBoolean()) {
       reply.accept(
           refused(
               "does not accept this from other nodes, because its gossip is not secured;"
-                  + " set caKey, or run the command on that node"));
+                  + " see e2d status there, or run the command on that node"));
     } else if (clock.getAsLong() - question.heard() > MAX_AGE.toNanos()) {
       reply.accept(refused("received the request too late and did nothing; try again"));
     } else {

@@ -44,6 +44,15 @@ public final class SampleNodes {
 
   /** The same node with another reason. */
   public static NodeInfo because(NodeInfo node, String reason) {
+    return with(node, reason, node.etcdRunning());
+  }
+
+  /** The same node with a running etcd. */
+  public static NodeInfo serving(NodeInfo node) {
+    return with(node, "", true);
+  }
+
+  private static NodeInfo with(NodeInfo node, String reason, boolean etcdRunning) {
     return new NodeInfo(
         node.name(),
         node.instance(),
@@ -54,7 +63,7 @@ public final class SampleNodes {
         node.clusterToken(),
         NodeStatus.WAITING,
         reason,
-        node.etcdRunning(),
+        etcdRunning,
         node.data(),
         node.founding(),
         node.recovery(),

@@ -23,7 +23,7 @@ final class EchoNode {
     HostPort seed = HostPort.parse(arguments[1], 1);
     try (GossipNode gossip =
         new GossipNode(
-            new GossipSettings(address, address, Optional.empty(), false),
+            new GossipSettings(address, address, Optional.empty(), Optional.empty(), false),
             GossipCredentials.NONE,
             System::nanoTime)) {
       NodeInfo self = node("echo", address);

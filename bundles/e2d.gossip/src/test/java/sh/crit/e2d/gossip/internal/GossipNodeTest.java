@@ -38,7 +38,7 @@ class GossipNodeTest {
   private GossipNode launch(HostPort bind, HostPort advertised) {
     GossipNode node =
         new GossipNode(
-            new GossipSettings(bind, advertised, Optional.empty(), false),
+            new GossipSettings(bind, advertised, Optional.empty(), Optional.empty(), false),
             GossipCredentials.NONE,
             System::nanoTime);
     nodes.add(node);
@@ -79,7 +79,9 @@ class GossipNodeTest {
         };
     GossipNode node =
         new GossipNode(
-            new GossipSettings(address, address, Optional.empty(), false), slow, System::nanoTime);
+            new GossipSettings(address, address, Optional.empty(), Optional.empty(), false),
+            slow,
+            System::nanoTime);
     nodes.add(node);
     try {
       assertTrue(joining.await(20, TimeUnit.SECONDS));
@@ -138,7 +140,7 @@ class GossipNodeTest {
   private GossipNode launchUnreachable(HostPort address) {
     GossipNode node =
         new GossipNode(
-            new GossipSettings(address, address, Optional.empty(), false),
+            new GossipSettings(address, address, Optional.empty(), Optional.empty(), false),
             GossipCredentials.NONE,
             System::nanoTime,
             Duration.ofHours(1));

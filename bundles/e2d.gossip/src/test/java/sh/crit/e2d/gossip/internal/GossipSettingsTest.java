@@ -16,7 +16,11 @@ class GossipSettingsTest {
   void theListenerDecidesWhetherOtherMachinesCanReachIt(String bind, boolean onLoopback) {
     GossipSettings settings =
         new GossipSettings(
-            new HostPort(bind, 7980), new HostPort("127.0.0.1", 7980), Optional.empty(), false);
+            new HostPort(bind, 7980),
+            new HostPort("127.0.0.1", 7980),
+            Optional.empty(),
+            Optional.empty(),
+            false);
 
     assertEquals(onLoopback, settings.isOnLoopback());
   }

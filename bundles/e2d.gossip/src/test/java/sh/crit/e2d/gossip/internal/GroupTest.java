@@ -61,7 +61,7 @@ class GroupTest {
         new Group.Config(
             at,
             at,
-            new Security(Optional.empty(), false, System::nanoTime),
+            new Security(Optional.empty(), Optional.empty(), () -> false, System::nanoTime),
             List::of,
             new MismatchedPeers(System::nanoTime));
     Group group = Group.prepare(config, recorder);

@@ -68,7 +68,11 @@ class HostileNetworkTest {
     GossipNode node =
         new GossipNode(
             new GossipSettings(
-                address, address, secured ? Optional.of(ca.keyFile()) : Optional.empty(), false),
+                address,
+                address,
+                secured ? Optional.of(ca.keyFile()) : Optional.empty(),
+                Optional.empty(),
+                false),
             secured ? ca.ofHolder() : GossipCredentials.NONE,
             System::nanoTime);
     open.add(node);
@@ -175,7 +179,7 @@ class HostileNetworkTest {
         new Group.Config(
             new InetSocketAddress(second.host(), second.port()),
             new InetSocketAddress(second.host(), second.port()),
-            new Security(Optional.empty(), false, System::nanoTime),
+            new Security(Optional.empty(), Optional.empty(), () -> false, System::nanoTime),
             () -> List.of(new InetSocketAddress(first.host(), first.port())),
             mismatches);
     try (JChannel stranger =

@@ -62,7 +62,7 @@ class LostPeerTest {
   private GossipNode launch(HostPort address) {
     GossipNode node =
         new GossipNode(
-            new GossipSettings(address, address, Optional.empty(), false),
+            new GossipSettings(address, address, Optional.empty(), Optional.empty(), false),
             GossipCredentials.NONE,
             System::nanoTime);
     nodes.add(node);

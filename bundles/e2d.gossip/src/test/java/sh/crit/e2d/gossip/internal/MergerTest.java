@@ -94,7 +94,8 @@ class MergerTest {
 
   private static List<Protocol> stack(
       InetSocketAddress address, List<InetSocketAddress> seeds, Merger merger) throws Exception {
-    Security plain = new Security(Optional.empty(), false, System::nanoTime);
+    Security plain =
+        new Security(Optional.empty(), Optional.empty(), () -> false, System::nanoTime);
     Group.Config config =
         new Group.Config(
             address, address, plain, () -> seeds, new MismatchedPeers(System::nanoTime));

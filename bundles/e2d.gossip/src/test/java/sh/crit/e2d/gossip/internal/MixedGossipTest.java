@@ -59,6 +59,7 @@ class MixedGossipTest {
                 address,
                 address,
                 key ? Optional.of(ca.keyFile()) : Optional.empty(),
+                Optional.empty(),
                 kind == Kind.MIXED),
             key ? ca.ofHolder() : GossipCredentials.NONE,
             System::nanoTime);

@@ -33,11 +33,11 @@ class PeerSightingsTest {
     NodeInfo first = node("a", HERE);
     NodeInfo second = because(first, "x");
 
-    assertEquals(Effect.NEW, sightings.update(first, 1));
+    assertEquals(Effect.NEW, sightings.update(GossipMessage.of(1, first)));
     pass(Duration.ofSeconds(1));
-    assertEquals(Effect.RENEWED, sightings.update(first, 2));
+    assertEquals(Effect.RENEWED, sightings.update(GossipMessage.of(2, first)));
     assertEquals(List.of(new PeerSighting(first, clock.get())), sightings.list());
-    assertEquals(Effect.CHANGED, sightings.update(second, 3));
+    assertEquals(Effect.CHANGED, sightings.update(GossipMessage.of(3, second)));
     assertEquals(List.of(new PeerSighting(second, clock.get())), sightings.list());
   }
 
@@ -45,12 +45,12 @@ class PeerSightingsTest {
   void ignoresRepeatedAndLateMessages() {
     NodeInfo first = node("a", HERE);
     NodeInfo second = because(first, "x");
-    sightings.update(second, 2);
+    sightings.update(GossipMessage.of(2, second));
     long reachable = clock.get();
     pass(Duration.ofSeconds(1));
 
-    assertEquals(Effect.STALE, sightings.update(first, 1));
-    assertEquals(Effect.STALE, sightings.update(second, 2));
+    assertEquals(Effect.STALE, sightings.update(GossipMessage.of(1, first)));
+    assertEquals(Effect.STALE, sightings.update(GossipMessage.of(2, second)));
     assertEquals(List.of(new PeerSighting(second, reachable)), sightings.list());
   }
 
@@ -58,26 +58,26 @@ class PeerSightingsTest {
   void aNewInstanceReplacesThePreviousOneAtItsAddress() {
     NodeInfo previous = node("a", HERE);
     NodeInfo present = node("renamed", HERE);
-    sightings.update(previous, 7);
+    sightings.update(GossipMessage.of(7, previous));
 
-    assertEquals(Effect.NEW, sightings.update(present, 1));
-    assertEquals(Effect.STALE, sightings.update(previous, 8), "a late message");
+    assertEquals(Effect.NEW, sightings.update(GossipMessage.of(1, present)));
+    assertEquals(Effect.STALE, sightings.update(GossipMessage.of(8, previous)), "a late message");
     assertEquals(List.of(new PeerSighting(present, clock.get())), sightings.list());
   }
 
   @Test
   void keepsNodesOfTheSameNameAtDifferentAddresses() {
-    sightings.update(node("a", HERE), 1);
-    sightings.update(node("a", THERE), 1);
+    sightings.update(GossipMessage.of(1, node("a", HERE)));
+    sightings.update(GossipMessage.of(1, node("a", THERE)));
 
     assertEquals(2, sightings.list().size());
   }
 
   @Test
   void removesUnreachablePeersAfterAnHour() {
-    sightings.update(node("a", HERE), 1);
+    sightings.update(GossipMessage.of(1, node("a", HERE)));
     pass(Duration.ofMinutes(1));
-    sightings.update(node("b", THERE), 1);
+    sightings.update(GossipMessage.of(1, node("b", THERE)));
     pass(Duration.ofMinutes(59));
     assertFalse(sightings.expire());
     assertEquals(2, sightings.list().size());
@@ -91,12 +91,12 @@ class PeerSightingsTest {
   @Test
   void tooManyPeersReplaceTheLongestUnreachableFirst() {
     NodeInfo living = node("living", HERE);
-    sightings.update(node("silent", THERE), 1);
+    sightings.update(GossipMessage.of(1, node("silent", THERE)));
     pass(Duration.ofSeconds(30));
-    sightings.update(living, 1);
+    sightings.update(GossipMessage.of(1, living));
     for (int i = 0; i < PeerSightings.LIMIT - 1; i++) {
       pass(Duration.ofMillis(1));
-      sightings.update(node("flood" + i, new HostPort("10.9.9.9", 1 + i)), 1);
+      sightings.update(GossipMessage.of(1, node("flood" + i, new HostPort("10.9.9.9", 1 + i))));
     }
 
     List<String> names = sightings.list().stream().map(s -> s.info().name()).toList();

@@ -11,7 +11,7 @@ class PlainGossipContractTest extends GossipContractTest {
   protected Running start(HostPort address) {
     GossipNode node =
         new GossipNode(
-            new GossipSettings(address, address, Optional.empty(), false),
+            new GossipSettings(address, address, Optional.empty(), Optional.empty(), false),
             GossipCredentials.NONE,
             System::nanoTime);
     return new Running(node, address, node::close);

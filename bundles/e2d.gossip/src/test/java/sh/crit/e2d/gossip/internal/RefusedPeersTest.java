@@ -49,7 +49,7 @@ class RefusedPeersTest {
   private GossipNode launch(String name, HostPort address, Optional<TestCa> ca) {
     GossipNode node =
         new GossipNode(
-            new GossipSettings(address, address, ca.map(TestCa::keyFile), false),
+            new GossipSettings(address, address, ca.map(TestCa::keyFile), Optional.empty(), false),
             ca.map(TestCa::ofHolder).orElse(GossipCredentials.NONE),
             System::nanoTime);
     nodes.add(node);
@@ -89,17 +89,27 @@ class RefusedPeersTest {
   void aNodeWithoutAKey() {
     GossipNode a = cluster(ours);
     GossipNode x = launch("x", stranger, Optional.empty());
-    awaitProblem(a, "refused 127\\.0\\.0\\.3 \\(it has no caKey, and this node has one\\)" + TIMES);
     awaitProblem(
-        x, eachOfOurs("%s refuses this node: it has a caKey, and this node has none; set caKey"));
+        a,
+        "refused 127\\.0\\.0\\.3 \\(its gossip has no TLS, and this node requires it\\)" + TIMES);
+    awaitProblem(
+        x,
+        eachOfOurs(
+            "%s refuses this node: its gossip has TLS; set tls.caKey or tls.peerCert, as on that node"));
   }
 
   @Test
   void aNodeWithAKeyAmongSomeWithout() {
     GossipNode a = cluster(Optional.empty());
     GossipNode x = launch("x", stranger, other);
-    awaitProblem(a, "refused 127\\.0\\.0\\.3 \\(it has a caKey, and this node has none\\)" + TIMES);
-    awaitProblem(x, eachOfOurs("no connection to %s: it has no caKey, and this node has one"));
+    awaitProblem(
+        a,
+        "refused 127\\.0\\.0\\.3 \\(its gossip has TLS, and this node has no certificate\\)"
+            + TIMES);
+    awaitProblem(
+        x,
+        eachOfOurs(
+            "no connection to %s: its gossip has no TLS; give it certificates and e2d 2.0.0, or set tls.allowPlaintext here"));
   }
 
   @Test

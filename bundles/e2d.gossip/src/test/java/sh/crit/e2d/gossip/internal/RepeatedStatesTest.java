@@ -34,7 +34,9 @@ class RepeatedStatesTest {
     long sequence = -11;
     for (NodeInfo node : new NodeInfo[] {A, A, B, B, A}) {
       sequence += 7;
-      assertArrayEquals(GossipMessage.of(sequence, node).encode(), states.encode(sequence, node));
+      assertArrayEquals(
+          GossipMessage.of(sequence, node).encode(),
+          states.encode(GossipMessage.of(sequence, node)));
     }
   }
 

@@ -59,11 +59,12 @@ class RequestReplyTest {
   private void connect(boolean secured, int schema) {
     asker = join(here, secured);
     answerer = join(there, secured);
-    asker.received(there, new GossipMessage(schema, clock.get(), peer));
+    asker.received(there, new GossipMessage(schema, clock.get(), peer, Optional.empty()));
   }
 
   private RequestReply join(Group.Peer self, boolean secured) {
-    RequestReply requestReply = new RequestReply(secured, clock::get, new DirectTransport(self));
+    RequestReply requestReply =
+        new RequestReply(() -> secured, clock::get, new DirectTransport(self));
     inView.put(self, requestReply);
     return requestReply;
   }
@@ -170,7 +171,7 @@ class RequestReplyTest {
     Reply refused = ask("restart", "now").join();
 
     assertEquals(Outcome.REFUSED, refused.outcome());
-    assertTrue(refused.text().contains("set caKey"), refused.text());
+    assertTrue(refused.text().contains("its gossip is not secured"), refused.text());
     assertEquals(List.of(), done);
   }
 
@@ -278,7 +279,7 @@ class RequestReplyTest {
         });
     assertEquals("unknown", ask("who", "").join().text());
 
-    answerer.received(here, new GossipMessage(2, 1, node("a", new HostPort("10.0.2.15", 7980))));
+    answerer.received(here, GossipMessage.of(1, node("a", new HostPort("10.0.2.15", 7980))));
 
     assertEquals("a", ask("who", "").join().text());
   }

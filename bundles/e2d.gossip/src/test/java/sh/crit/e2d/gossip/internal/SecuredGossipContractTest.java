@@ -69,6 +69,7 @@ class SecuredGossipContractTest extends GossipContractTest {
                 credentials.equals(GossipCredentials.NONE)
                     ? Optional.empty()
                     : Optional.of(ca.keyFile()),
+                Optional.empty(),
                 false),
             credentials,
             System::nanoTime);

@@ -57,7 +57,7 @@ class StalledWriteTest {
   private LinkFactory listening(Optional<SSLContext> tls) throws IOException {
     LinkFactory links =
         new LinkFactory(
-            new Security(tls, false, System::nanoTime),
+            new Security(tls, Optional.empty(), () -> false, System::nanoTime),
             Thread::new,
             new MismatchedPeers(System::nanoTime));
     closing(links.createServerSocket("test")).bind(new InetSocketAddress(LOOPBACK, 0));

@@ -34,7 +34,7 @@ class WithdrawnKeyTest {
   private GossipNode launch(String name, HostPort address, Path caKey, List<HostPort> seeds) {
     GossipNode node =
         new GossipNode(
-            new GossipSettings(address, address, Optional.of(caKey), false),
+            new GossipSettings(address, address, Optional.of(caKey), Optional.empty(), false),
             new CaKeyCredentials(caKey, BouncyClusterKeys::new),
             System::nanoTime);
     nodes.add(node);

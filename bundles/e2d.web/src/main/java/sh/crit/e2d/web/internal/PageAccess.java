@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import sh.crit.e2d.transport.tls.PortRules;
 
 /**
  * Decides who may see the status page. On loopback, everybody may. Over TLS, a visitor needs a
@@ -38,12 +39,15 @@ final class PageAccess {
 
   private final PageTokens tokens;
   private final KeyReaders readers;
+  private final PortRules rules;
   private final boolean keyNames;
 
   /**
+   * @param rules the flags with which etcd restricts the certificates of clients
    * @param keyNames whether etcd key names may be shown at all; if false, no visitor sees them
    */
-  PageAccess(PageTokens tokens, KeyReaders readers, boolean keyNames) {
+  PageAccess(PageTokens tokens, KeyReaders readers, PortRules rules, boolean keyNames) {
+    this.rules = rules;
     this.tokens = tokens;
     this.readers = readers;
     this.keyNames = keyNames;
@@ -167,13 +171,14 @@ final class PageAccess {
 
   /**
    * Returns the client certificate if it is still valid. The handshake has verified it, but the
-   * certificate may have expired during the TLS session.
+   * certificate may have expired or been revoked during the TLS session.
    */
-  private static Optional<X509Certificate> certificate(SSLSession session) {
+  private Optional<X509Certificate> certificate(SSLSession session) {
     try {
-      X509Certificate client = (X509Certificate) session.getPeerCertificates()[0];
-      client.checkValidity();
-      return Optional.of(client);
+      List<X509Certificate> chain =
+          Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
+      chain.getFirst().checkValidity();
+      return Optional.of(chain.getFirst()).filter(any -> rules.objection(chain).isEmpty());
     } catch (SSLPeerUnverifiedException | CertificateException e) {
       return Optional.empty();
     }

@@ -8,13 +8,18 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
+import sh.crit.e2d.transport.tls.PemFile;
+import sh.crit.e2d.transport.tls.PortRules;
+import sh.crit.e2d.transport.tls.PortTrust;
 import sh.crit.e2d.transport.tls.ReloadingKeyManager;
-import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
  * TLS for the status page. The certificate files are read for each handshake, so renewals need no
@@ -33,7 +38,7 @@ final class PageTls extends HttpsConfigurator {
   /**
    * @throws IOException if a file is not configured or not usable
    */
-  static PageTls of(String caCert, String cert, String key) throws IOException {
+  static PageTls of(String caCert, PortRules rules, String cert, String key) throws IOException {
     if (caCert.isEmpty() || cert.isEmpty()) {
       throw new IOException("the node has no certificate; restart it to load its first one");
     }
@@ -41,7 +46,7 @@ final class PageTls extends HttpsConfigurator {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
           new KeyManager[] {new ReloadingKeyManager(Path.of(cert), Path.of(key))},
-          new TrustManager[] {new ReloadingTrust(Path.of(caCert))},
+          new TrustManager[] {new ReloadingTrust(new PortTrust(Path.of(caCert), rules))},
           null);
       context.getServerSessionContext().setSessionTimeout((int) SESSIONS.toSeconds());
       return new PageTls(context);
@@ -61,19 +66,14 @@ final class PageTls extends HttpsConfigurator {
     connection.setSSLParameters(parameters);
   }
 
-  private record ReloadingTrust(Path file) implements X509TrustManager {
-    private X509TrustManager current() throws CertificateException {
-      try {
-        return (X509TrustManager) TlsClient.trust(file).getTrustManagers()[0];
-      } catch (IOException | GeneralSecurityException e) {
-        throw new CertificateException(e.getMessage(), e);
-      }
-    }
-
+  private record ReloadingTrust(PortTrust trust) implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
         throws CertificateException {
-      current().checkClientTrusted(chain, type);
+      Optional<String> objection = trust.objection(List.of(chain), Instant.now());
+      if (objection.isPresent()) {
+        throw new CertificateException("the certificate " + objection.get());
+      }
     }
 
     @Override
@@ -85,8 +85,8 @@ final class PageTls extends HttpsConfigurator {
     @Override
     public X509Certificate[] getAcceptedIssuers() {
       try {
-        return current().getAcceptedIssuers();
-      } catch (CertificateException e) {
+        return PemFile.read(trust.caCert()).certificates().toArray(X509Certificate[]::new);
+      } catch (IOException | GeneralSecurityException e) {
         return new X509Certificate[0];
       }
     }

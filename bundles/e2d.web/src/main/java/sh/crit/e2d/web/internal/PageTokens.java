@@ -22,9 +22,10 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.crypto.ClusterKeys;
 
 /**
- * Issues and checks tokens that give access to the status page of every node for some hours. A
- * token consists of its expiry time and a signature, made with a key that is derived from the CA
- * key. Tokens are not stored. Thread-safe.
+ * Issues and checks tokens that give access to the status page for some hours. A token consists of
+ * its expiry time and a signature, made with a key that is derived from the CA key, so that every
+ * node accepts it. A node without the CA key uses its server key. Tokens are not stored.
+ * Thread-safe.
  *
  * <p>An application can send a token in the header {@code Authorization: Bearer TOKEN}.
  */
@@ -36,15 +37,15 @@ final class PageTokens {
   private static final Pattern FORM = Pattern.compile("(\\d{1,12})\\.[\\w-]{43}");
 
   private final Supplier<Optional<ClusterKeys>> keys;
-  private final String caKey;
+  private final String keyFile;
   private final InstantSource clock;
 
   /**
-   * @param caKey the path of the CA key file; if empty, no tokens are issued or accepted
+   * @param keyFile the path of the private key; if empty, no tokens are issued or accepted
    */
-  PageTokens(Supplier<Optional<ClusterKeys>> keys, String caKey, InstantSource clock) {
+  PageTokens(Supplier<Optional<ClusterKeys>> keys, String keyFile, InstantSource clock) {
     this.keys = keys;
-    this.caKey = caKey;
+    this.keyFile = keyFile;
     this.clock = clock;
   }
 
@@ -66,15 +67,15 @@ final class PageTokens {
   }
 
   /**
-   * Derives the signing keys from the CA key file on each call, so that a token becomes invalid
-   * once its CA key is removed.
+   * Derives the signing keys from the file on each call, so that a token becomes invalid once its
+   * key is removed.
    */
   private List<byte[]> secrets() {
     Optional<ClusterKeys> service = keys.get();
     try {
-      return caKey.isEmpty() || service.isEmpty()
+      return keyFile.isEmpty() || service.isEmpty()
           ? List.of()
-          : service.get().deriveAll(Path.of(caKey), "page", KEY_BYTES);
+          : service.get().deriveAll(Path.of(keyFile), "page", KEY_BYTES);
     } catch (E2dException e) {
       LOG.debug("there are no tokens for the page: {}", e.getMessage());
       return List.of();

@@ -31,8 +31,13 @@ public @interface WebConfig {
   @AttributeDefinition(description = "PEM file of the client CA")
   String caCert() default "";
 
-  @AttributeDefinition(description = "PEM file of its key, from which tokens are derived")
+  @AttributeDefinition(
+      description =
+          "PEM file of its key, from which tokens are derived; empty: the key of the page is used")
   String caKey() default "";
+
+  @AttributeDefinition(description = "etcd's flags that restrict certificates, name=value")
+  String[] portRules() default {};
 
   @AttributeDefinition(description = "PEM file of the certificate of the status page")
   String cert() default "";

@@ -20,6 +20,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.process.JavaInstallation;
+import sh.crit.e2d.transport.tls.PortRules;
 import sh.crit.e2d.web.internal.monitor.Viewers;
 
 /**
@@ -103,9 +104,9 @@ final class WebServer implements AutoCloseable {
     };
   }
 
-  static Opener secure(HostPort address, String caCert, String cert, String key) {
+  static Opener secure(HostPort address, String caCert, PortRules rules, String cert, String key) {
     return () -> {
-      PageTls tls = PageTls.of(caCert, cert, key);
+      PageTls tls = PageTls.of(caCert, rules, cert, key);
       HttpsServer server = HttpsServer.create(free(address), WAITING_CONNECTIONS);
       server.setHttpsConfigurator(tls);
       return server;

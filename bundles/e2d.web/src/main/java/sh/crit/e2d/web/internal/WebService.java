@@ -25,6 +25,7 @@ import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.PageView;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.transport.tls.PortRules;
 import sh.crit.e2d.web.internal.alert.AlertCommand;
 import sh.crit.e2d.web.internal.alert.Receiver;
 import sh.crit.e2d.web.internal.alert.Webhook;
@@ -63,7 +64,7 @@ final class WebService implements Monitoring, AutoCloseable {
       Supplier<Optional<ClusterKeys>> keys) {
     this.sources = sources;
     advertisedHost = config.advertisedHost();
-    tokens = new PageTokens(keys, config.caKey(), clock);
+    tokens = new PageTokens(keys, config.caKey().isEmpty() ? config.key() : config.caKey(), clock);
     monitor =
         new Monitor(
             sources,
@@ -76,7 +77,11 @@ final class WebService implements Monitoring, AutoCloseable {
             clock,
             System::nanoTime);
     PageAccess access =
-        new PageAccess(tokens, new KeyReaders(sources, System::nanoTime), config.keyNames());
+        new PageAccess(
+            tokens,
+            new KeyReaders(sources, System::nanoTime),
+            clientRules(config),
+            config.keyNames());
     answers = new MonitoringResponses(sources, version, CACHED);
     addServers(config, new Routes(answers, monitor, access, new UsageAnswers(sources)));
     monitor.start();
@@ -101,11 +106,16 @@ final class WebService implements Monitoring, AutoCloseable {
           WebServer.secure(
               HostPort.parse(config.secureAddress(), 1),
               config.caCert(),
+              clientRules(config),
               config.cert(),
               config.key());
       secure.add(
           new WebServer("listen.page", opener, exchange -> routes.serve(exchange, false), RETRY));
     }
+  }
+
+  private static PortRules clientRules(WebConfig config) {
+    return PortRules.ofClients(List.of(config.portRules()));
   }
 
   private List<Receiver> receivers(WebConfig config) {

@@ -17,6 +17,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -28,6 +29,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +78,8 @@ class PageAccessTest {
                 "10.0.2.15",
                 "caCert",
                 pki.caCert.toString(),
+                "portRules",
+                new String[] {"client-crl-file=" + pki.revoke(dir.resolve("clients.crl"))},
                 "caKey",
                 caKey.toString(),
                 "cert",
@@ -176,6 +180,30 @@ class PageAccessTest {
     }
     assertEquals(421, code(secure(own), "/", "Host: example.com"));
     assertThrows(IOException.class, () -> code(secure(foreign), "/", "Host: 127.0.0.1"));
+  }
+
+  @Test
+  void aCertificateThatEtcdRefusesDoesNotOpenIt() throws Exception {
+    SSLSocketFactory resuming =
+        TlsClient.context(
+                new ReloadingKeyManager(pki.cert("client"), pki.key("client")),
+                TlsClient.trust(pki.caCert))
+            .getSocketFactory();
+    assertEquals(200, code(resuming.createSocket("127.0.0.1", securePort), "/", "Host: 127.0.0.1"));
+    pki.revoke(dir.resolve("clients.crl"), "client");
+    assertEquals(401, code(resuming.createSocket("127.0.0.1", securePort), "/", "Host: 127.0.0.1"));
+
+    pki.issueForServer("web");
+    TestPki servers = pki.intermediateForServers(dir.resolve("servers"));
+    servers.issueForClient("below");
+    Files.write(
+        servers.cert("below"), Files.readAllBytes(servers.caCert), StandardOpenOption.APPEND);
+    for (Path cert : List.of(pki.cert("client"), pki.cert("web"), servers.cert("below"))) {
+      KeyManager identity =
+          new ReloadingKeyManager(cert, Path.of(cert.toString().replace(".crt", ".key")));
+      assertThrows(
+          IOException.class, () -> code(secure(identity), "/", "Host: 127.0.0.1"), cert.toString());
+    }
   }
 
   /** The answer without its head, up to the first overview of a stream. */

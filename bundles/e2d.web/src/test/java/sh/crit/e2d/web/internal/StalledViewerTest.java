@@ -11,6 +11,7 @@ import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.testkit.net.FreePorts;
 import sh.crit.e2d.testkit.net.TestPki;
+import sh.crit.e2d.transport.tls.PortRules;
 import sh.crit.e2d.transport.tls.ReloadingKeyManager;
 import sh.crit.e2d.transport.tls.TlsClient;
 
@@ -38,6 +40,7 @@ class StalledViewerTest {
         WebServer.secure(
             address,
             pki.caCert.toString(),
+            PortRules.ofClients(List.of()),
             pki.cert("server").toString(),
             pki.key("server").toString());
     try (WebServer server = new WebServer("listen.page", opener, this::serve, Duration.ofDays(1))) {

@@ -32,6 +32,7 @@ import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.testkit.net.FreePorts;
+import sh.crit.e2d.transport.tls.PortRules;
 import sh.crit.e2d.web.internal.monitor.Monitor;
 import sh.crit.e2d.web.internal.monitor.Viewers;
 
@@ -61,6 +62,7 @@ class WebServerTest {
         new PageAccess(
             new PageTokens(Optional::empty, "", InstantSource.system()),
             new KeyReaders(sources, System::nanoTime),
+            PortRules.ofClients(List.of()),
             true);
     Routes routes =
         new Routes(

@@ -53,7 +53,7 @@ final class LayerTable {
               Map.entry("etcd.restore", above("etcd.data", "etcd", "etcd.client")),
               Map.entry(
                   "etcd.supervisor", above("etcd.data", "etcd", "etcd.proxy", "etcd.restore")),
-              Map.entry("gossip", PROVIDER),
+              Map.entry("gossip", PROVIDER_WITH_TRANSPORT),
               Map.entry("crypto", PROVIDER_WITH_TRANSPORT),
               Map.entry(
                   "snapshot", Set.of("api", "spi", "internal", "ownership", "common", "doctor")),

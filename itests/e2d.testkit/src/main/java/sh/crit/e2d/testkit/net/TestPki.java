@@ -5,6 +5,7 @@ import java.io.StringWriter;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
@@ -27,6 +28,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.cert.X509CertificateHolder;
+import org.bouncycastle.cert.X509v2CRLBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -158,6 +160,25 @@ public final class TestPki {
     builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(usages));
     write(cert(name), "CERTIFICATE", sign(builder).getEncoded());
     write(key(name), title(form), encoded(form, pair.getPrivate()));
+  }
+
+  /** Writes a revocation list in DER, which lists the certificates with these names. */
+  public Path revoke(Path file, String... names) throws Exception {
+    Date now = Date.from(Instant.now());
+    X509v2CRLBuilder builder = new X509v2CRLBuilder(issuer, now);
+    for (String name : names) {
+      try (PemReader reader = new PemReader(Files.newBufferedReader(cert(name)))) {
+        builder.addCRLEntry(
+            new X509CertificateHolder(reader.readPemObject().getContent()).getSerialNumber(),
+            now,
+            0);
+      }
+    }
+    Path next =
+        Files.write(
+            file.resolveSibling("next.crl"),
+            builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(ca)).getEncoded());
+    return Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
   }
 
   public Path cert(String name) {

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Memory;
 import sh.crit.e2d.brain.Situation;
@@ -186,32 +185,6 @@ public final class BackupChoice {
                     "there may be a backup, so e2d does not bootstrap an empty cluster",
                     lines(
                         untold, untold.stream().allMatch(u -> isNew(context, u)) ? "" : OR_EMPTY)));
-  }
-
-  /**
-   * If nodes do not send backups to each other, delays the proposal until a quorum of the initial
-   * members can read the backup. Otherwise the nodes that can read it would start, and the others
-   * would never join them.
-   */
-  static Optional<Decision> untilReadable(
-      RuleContext context, List<Ballot.InitialMember> initialMembers) {
-    String backup = wanted(context);
-    if (context.spec().sendsBackups() || backup.isEmpty() || ordered(context).isPresent()) {
-      return Optional.empty();
-    }
-    List<String> without = KnownBackups.withoutAccess(context, backup, initialMembers);
-    if (initialMembers.size() - without.size() >= ClusterSpec.quorum(initialMembers.size())) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        new DecisionBuilder(context, BootstrapFromBackup.situation(context))
-            .wait(
-                "too few nodes can read backup " + backup + " to restore it",
-                WaitingState.CONFIGURATION.of(
-                    String.join(", ", without)
-                        + " to read it from the store, or caKey on all nodes (without"
-                        + " allowPlaintext): where etcd uses TLS, only secured"
-                        + " gossip sends backups")));
   }
 
   private static boolean isNew(RuleContext context, KnownBackups.UnannouncedNode untold) {

@@ -290,7 +290,6 @@ public final class Bootstrap {
       return awaitVotes(context, peers, own.get(), builder);
     }
     return BackupChoice.waitForAnnouncements(context, list)
-        .or(() -> BackupChoice.untilReadable(context, list))
         .orElseGet(() ->
             proposeAgain(
                 context, Math.max(highest, own.map(Ballot::number).orElse(0L)) + 1, list, builder));

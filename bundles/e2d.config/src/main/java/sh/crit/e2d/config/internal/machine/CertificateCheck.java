@@ -24,6 +24,8 @@ import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.ValueTypes.Format;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.DiscoveredAddress;
+import sh.crit.e2d.transport.tls.CertificateChain;
+import sh.crit.e2d.transport.tls.CertificateNames;
 import sh.crit.e2d.transport.tls.PemFile;
 import sh.crit.e2d.transport.tls.PrivateKeys;
 import sh.crit.e2d.transport.tls.TlsClient;
@@ -61,7 +63,14 @@ public final class CertificateCheck {
       files.caKey().ifPresent(key -> issuer(files.caCert().orElseThrow(), cas));
     }
     leaf(Keys.SERVER_CERT, files.serverCert(), Keys.SERVER_KEY, files.serverKey(), cas);
-    leaf(Keys.PEER_CERT, files.peerCert(), Keys.PEER_KEY, files.peerKey(), cas);
+    Optional<Path> peerCaCert = loaded.configuration().get(Keys.PEER_CA_CERT);
+    List<X509Certificate> peerCas = read(Keys.PEER_CA_CERT, peerCaCert);
+    leaf(
+        Keys.PEER_CERT,
+        files.peerCert(),
+        Keys.PEER_KEY,
+        files.peerKey(),
+        peerCaCert.isPresent() ? peerCas : cas);
     read(Keys.PLUGINS_SIGNERS, loaded.configuration().get(Keys.PLUGINS_SIGNERS));
     files.caKey().ifPresent(this::backups);
     loaded.configuration().get(Keys.S3_CA_CERT).filter(Files::isRegularFile).ifPresent(this::store);
@@ -169,15 +178,18 @@ public final class CertificateCheck {
 
   private void signatures(
       Key<?> certKey, Path file, List<X509Certificate> chain, List<X509Certificate> cas) {
+    boolean separate =
+        certKey.equals(Keys.PEER_CERT) && loaded.configuration().get(Keys.PEER_CA_CERT).isPresent();
+    Key<Optional<Path>> ca = separate ? Keys.PEER_CA_CERT : Keys.CA_CERT;
     List<CertificateChain> ways = CertificateChain.find(chain.get(0), chain, cas);
     if (ways.isEmpty()) {
       problems.error(
           origin(certKey),
           file
               + " is not signed by "
-              + problems.nameOf(Keys.CA_CERT)
+              + problems.nameOf(ca)
               + " "
-              + loaded.configuration().certificates().caCert().map(Path::toString).orElse("")
+              + loaded.configuration().get(ca).orElseThrow()
               + ", so other nodes would not trust it; use a certificate from that CA, or"
               + " configure the CA that signed this one; if there is an intermediate"
               + " certificate, append it to the file");
@@ -245,6 +257,11 @@ public final class CertificateCheck {
             certKey,
             "%s is only for servers, so the node needs another certificate to call etcd; set %s and %s"
                 .formatted(file, problems.nameOf(Keys.PEER_CERT), problems.nameOf(Keys.PEER_KEY)));
+      } else if (loaded.configuration().get(Keys.PEER_CA_CERT).isPresent()) {
+        unlessEtcdRuns(
+            certKey,
+            "%s is only for servers, and the peer certificate has another CA, so the node cannot call etcd; issue it with the extended key usages serverAuth and clientAuth"
+                .formatted(file));
       }
     } else if (!lacking.isEmpty()) {
       unlessEtcdRuns(

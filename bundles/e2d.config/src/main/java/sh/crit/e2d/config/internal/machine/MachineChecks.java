@@ -55,6 +55,7 @@ public record MachineChecks(
       new NodeFilesCheck(loaded, occasion, problems).check(files);
     }
     new CertificateCheck(loaded, Instant.now(), adoptsEtcd, problems).check();
+    new PortRulesCheck(loaded, occasion, adoptsEtcd, problems).check();
     backupFolder();
     // If nothing runs in the current directory, use the processes of the configured one, because a
     // start adopts an etcd that was left running there.

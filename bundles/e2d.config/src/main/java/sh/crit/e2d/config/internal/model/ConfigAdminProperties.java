@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
 import sh.crit.e2d.config.Configuration;
@@ -19,6 +20,7 @@ import sh.crit.e2d.config.ValueTypes.WebAddresses;
 import sh.crit.e2d.config.internal.schema.Pid;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
 import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.transport.tls.PortRules;
 import sh.crit.e2d.transport.tls.TlsClient;
 
 /**
@@ -58,6 +60,7 @@ public final class ConfigAdminProperties {
     putEtcdUrls(from.get(Keys.LISTEN_CLIENT), from.get(Keys.LISTEN_PEER));
     putGossip(from.get(Keys.LISTEN_GOSSIP));
     putWeb(from.get(Keys.LISTEN_WEB));
+    putPortRules(from);
     put(Pid.SNAPSHOT, "intervalAuto", from.get(Keys.SNAPSHOT_INTERVAL).auto());
 
     put(Pid.CORE, "sizeUndecided", from.undecided().contains(Keys.CLUSTER_SIZE));
@@ -161,6 +164,15 @@ public final class ConfigAdminProperties {
         Pid.CERTIFICATES,
         "hosts",
         Stream.of(client.advertised().host(), peer.advertised().host()).distinct().toList());
+  }
+
+  /** Passes on only the flags about certificates, so that the others restart neither component. */
+  private void putPortRules(Configuration from) {
+    Map<String, String> rules = new TreeMap<>(from.get(Keys.ETCD_FLAGS));
+    rules.keySet().removeIf(flag -> !PortRules.isRule(flag));
+    put(Pid.GOSSIP, "portRules", rules);
+    put(Pid.WEB, "portRules", rules);
+    put(Pid.GOSSIP, "clientTls", from.get(Keys.SERVER_CERT).isPresent());
   }
 
   private void putGossip(Listener gossip) {

@@ -29,6 +29,7 @@ final class DependentKeys {
     put(Keys.LISTEN_PAGE, (values, key) -> network(values).page(key));
     put(Keys.CA_CERT, PathValues::file);
     put(Keys.CA_KEY, PathValues::file);
+    put(Keys.PEER_CA_CERT, PathValues::file);
     put(Keys.SERVER_CERT, CertificateValues::pairFile);
     put(Keys.SERVER_KEY, CertificateValues::pairFile);
     put(Keys.PEER_CERT, CertificateValues::pairFile);

@@ -1,6 +1,5 @@
 package sh.crit.e2d.config.internal.values;
 
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -8,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.model.HostPort;
@@ -18,7 +16,6 @@ import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.internal.model.Draft;
 import sh.crit.e2d.config.internal.model.GivenValue.Pair;
 import sh.crit.e2d.config.internal.model.GivenValue.Pairs;
-import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
@@ -41,11 +38,6 @@ public final class EtcdFlags {
   private static final String HEARTBEAT = "heartbeat-interval";
   private static final String ELECTION = "election-timeout";
 
-  /**
-   * Flags that specify a file. If the file is missing, etcd starts but refuses every connection.
-   */
-  private static final Set<String> FILES = Set.of("client-crl-file", "peer-crl-file");
-
   private static final Map<String, String> REFUSED = refused();
 
   /** The etcd flags that users must not set, each with the e2d keys to set instead. */
@@ -62,7 +54,7 @@ public final class EtcdFlags {
           Map.entry("peer-key-file", List.of(Keys.PEER_KEY)),
           Map.entry("trusted-ca-file", List.of(Keys.CA_CERT)),
           Map.entry("client-cert-auth", List.of(Keys.CA_CERT)),
-          Map.entry("peer-trusted-ca-file", List.of(Keys.CA_CERT)),
+          Map.entry("peer-trusted-ca-file", List.of(Keys.CA_CERT, Keys.PEER_CA_CERT)),
           Map.entry("peer-client-cert-auth", List.of(Keys.CA_CERT)));
 
   private final Draft draft;
@@ -105,7 +97,7 @@ public final class EtcdFlags {
       String problem = problem(pair);
       if (problem.isEmpty()) {
         flags.put(pair.name(), FlagValue.of(pair.name(), pair.value().text()));
-        warnOfFile(pair);
+
       } else {
         values.refuse(key, pair.value().origin(), problem);
       }
@@ -120,18 +112,6 @@ public final class EtcdFlags {
               + ", the number of revisions to keep; write one, for example 10000");
     }
     return flags;
-  }
-
-  private void warnOfFile(Pair flag) {
-    Scalar value = flag.value();
-    if (!FILES.contains(flag.name())) {
-      return;
-    }
-    if (value.text().startsWith("/")) {
-      PathValues.warnOfUnreadable(values, value, Path.of(value.text()));
-    } else {
-      problems.warn(value.origin(), value.text() + " is relative; write an absolute path");
-    }
   }
 
   /**

@@ -147,7 +147,10 @@ final class NetworkValues {
   }
 
   Listener gossip() {
-    return listener(gossip, reachable(), values.get(Keys.CA_KEY).isPresent());
+    return listener(
+        gossip,
+        reachable(),
+        values.get(Keys.CA_KEY).isPresent() || values.get(Keys.PEER_CERT).isPresent());
   }
 
   Optional<HostPort> page(Key<?> key) {

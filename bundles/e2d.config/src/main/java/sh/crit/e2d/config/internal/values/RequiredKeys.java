@@ -24,6 +24,7 @@ final class RequiredKeys {
     needs(Keys.SERVER_KEY, Keys.SERVER_CERT, "the certificate of this key");
     needs(Keys.PEER_CERT, Keys.PEER_KEY, "the key of this certificate");
     needs(Keys.PEER_KEY, Keys.PEER_CERT, "the certificate of this key");
+    needs(Keys.PEER_CA_CERT, Keys.PEER_CERT, "a certificate from this CA");
     needs(Keys.CA_KEY, Keys.CA_CERT, "the certificate of this key");
     needs(Keys.SERVER_CERT, Keys.CA_CERT, "the CA that signed this certificate");
     needs(Keys.PEER_CERT, Keys.CA_CERT, "the CA that signed this certificate");

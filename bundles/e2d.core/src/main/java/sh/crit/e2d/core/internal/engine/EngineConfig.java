@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import sh.crit.e2d.api.model.HostPort;
@@ -63,9 +62,8 @@ public record EngineConfig(
    * Creates the configuration from the properties in OSGi Config Admin.
    *
    * @param instance distinguishes this run of e2d from others
-   * @param secured whether gossip is encrypted and authenticated
    */
-  public static EngineConfig of(CoreConfig config, String instance, boolean secured) {
+  public static EngineConfig of(CoreConfig config, String instance) {
     return new EngineConfig(
         config.name(),
         instance,
@@ -82,18 +80,12 @@ public record EngineConfig(
             .withSizeUndecided(config.sizeUndecided())
             .withHealing(!config.healing().equals("manual"))
             .withMachine(config.zone(), config.keepVolumes())
-            .withSendingBackups(!isGuarded(config) || secured)
             .withDataOfAnotherMachine(
                 LastMachine.isAnother(new NodeFiles(Path.of(config.dataDir())).machine())),
         config.backupUrl(),
         Duration.ofMillis(config.healthCheckIntervalMillis()),
         config.defragmenting(),
         MaintenanceWindow.ifSet(config.maintenanceWindow()));
-  }
-
-  /** Whether etcd requires client certificates, which is assumed if either URL uses https. */
-  public static boolean isGuarded(CoreConfig config) {
-    return Stream.of(config.peerUrl(), config.clientUrl()).anyMatch(u -> u.startsWith("https:"));
   }
 
   /** The advertised gossip address. */

@@ -55,7 +55,7 @@ final class CoreAssembly implements AutoCloseable {
   private final ProviderDiscovery providers;
   private final SelfDiscovery discovery;
   private final CoreServices services;
-  private final boolean secured;
+
   private final StandbyControl standby;
   private final LostFiles lost;
   private final StoreRestorer restorer;
@@ -69,7 +69,7 @@ final class CoreAssembly implements AutoCloseable {
   CoreAssembly(CoreServices services, CoreConfig config, List<Path> memory, Runnable end) {
     this.services = services;
     this.config = config;
-    secured = services.gossip().state().secured();
+
     NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
     FileStateStore store = new FileStateStore(files.state());
     standby = services.standbys().open(files, new EngineHost(this));
@@ -88,7 +88,7 @@ final class CoreAssembly implements AutoCloseable {
     selectDiscovery();
     NodeMemory.Fact data = new NodeMemory(files.dataDir(), memory).data();
     EngineParts parts = engineParts(new RememberingStateStore(store, data), files);
-    engine = new Engine(EngineConfig.of(config, instance, secured), parts, Brain::decide);
+    engine = new Engine(EngineConfig.of(config, instance), parts, Brain::decide);
     pods = new PodSetReader(services.orchestrator(), this::matches, scheduler::nanos);
     operations = new OperationService(parts, engine, standby, services.undeletions(), pods);
     nodeService =
@@ -106,11 +106,11 @@ final class CoreAssembly implements AutoCloseable {
   }
 
   /**
-   * Creates the restorer. If etcd requires client certificates, the restorer sends backups only to
-   * nodes that prove that they belong to the cluster.
+   * Creates the restorer. If the members use TLS, the restorer sends backups only to nodes that
+   * prove that they belong to the cluster.
    */
   private StoreRestorer restorer(NodeFiles files) {
-    Asker asker = EngineConfig.isGuarded(config) ? Asker.CLUSTER : Asker.ANYBODY;
+    Asker asker = config.peerUrl().startsWith("https:") ? Asker.CLUSTER : Asker.ANYBODY;
     return new StoreRestorer(
         files,
         () -> services.backups().get().map(standby::backups),
@@ -175,7 +175,7 @@ final class CoreAssembly implements AutoCloseable {
     try {
       selectDiscovery();
     } finally {
-      engine.reconfigure(EngineConfig.of(changed, instance, secured));
+      engine.reconfigure(EngineConfig.of(changed, instance));
     }
   }
 

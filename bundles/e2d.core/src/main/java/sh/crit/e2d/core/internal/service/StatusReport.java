@@ -294,8 +294,11 @@ final class StatusReport {
     if (!gossip.secured() && !parts.gossip().isOnLoopback()) {
       warnings.add(
           WarningCode.INSECURE_PORT.of(
-              "gossip is neither encrypted nor authenticated: set caKey; if allowPlaintext is set,"
-                  + " remove it when the cluster has changed to TLS"));
+              "gossip is neither encrypted nor authenticated"
+                  + (engine.config().peerUrl().startsWith("https:")
+                      ? " until all members run e2d 2.0.0 or later; finish the upgrade"
+                      : ": set tls.caCert with caKey or peerCert; if allowPlaintext is set,"
+                          + " remove it when the cluster has changed to TLS")));
     }
     if (!gossip.problem().isEmpty()) {
       warnings.add(WarningCode.GOSSIP.of("gossip: " + gossip.problem()));

@@ -14,6 +14,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.etcd.client.internal.changes.ChangesClient;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
+import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
 import sh.crit.e2d.etcd.internal.binary.RunningFlags;
 import sh.crit.e2d.etcd.internal.tls.ClientTls;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
@@ -60,7 +61,8 @@ public final class EtcdClient implements AutoCloseable {
         OwnListener.of(text(config.advertiseClientUrl()), text(config.listenClientUrl())),
         quotaInForce(config),
         root,
-        new PemFiles(text(config.caCert()), text(config.peerCert()), text(config.peerKey())));
+        new PemFiles(
+            EtcdSettings.peerCaCert(config), text(config.peerCert()), text(config.peerKey())));
   }
 
   /**

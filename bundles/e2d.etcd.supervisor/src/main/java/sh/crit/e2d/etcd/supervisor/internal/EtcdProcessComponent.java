@@ -3,6 +3,7 @@ package sh.crit.e2d.etcd.supervisor.internal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -19,6 +20,7 @@ import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
 import sh.crit.e2d.internal.crypto.NodeCertificates;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
+import sh.crit.e2d.internal.gossip.PeerCertificates;
 import sh.crit.e2d.internal.node.EffectiveConfiguration;
 import sh.crit.e2d.internal.notice.WarningSource;
 
@@ -33,6 +35,7 @@ public final class EtcdProcessComponent {
 
   private final ServiceTracker<NodeCertificates, NodeCertificates> certificates;
   private final ServiceTracker<EffectiveConfiguration, EffectiveConfiguration> configuration;
+  private final ServiceTracker<PeerCertificates, PeerCertificates> peers;
   private final List<ServiceRegistration<?>> services = new ArrayList<>();
   private final EtcdSupervisor supervisor;
 
@@ -45,6 +48,7 @@ public final class EtcdProcessComponent {
   public EtcdProcessComponent(BundleContext context, EtcdConfig config) throws E2dException {
     certificates = new ServiceTracker<>(context, NodeCertificates.class, null);
     configuration = new ServiceTracker<>(context, EffectiveConfiguration.class, null);
+    peers = new ServiceTracker<>(context, PeerCertificates.class, null);
     EtcdSettings settings = EtcdSettings.of(config, context.getProperty("e2d.home"));
     supervisor =
         new EtcdSupervisor(
@@ -54,9 +58,14 @@ public final class EtcdProcessComponent {
             FreeSpace::ofSystem,
             config.certificatesIssued() ? this::awaitCertificates : () -> {},
             new RestartFile(
-                settings.files(), settings.home().orElse(Path.of("/")), this::fileInForce));
+                settings.files(), settings.home().orElse(Path.of("/")), this::fileInForce),
+            () ->
+                Optional.ofNullable(peers.getService())
+                    .map(PeerCertificates::commonNames)
+                    .orElse(Map.of()));
     certificates.open();
     configuration.open();
+    peers.open();
     services.add(context.registerService(EtcdProcess.class, supervisor, null));
     // Add this service at the front, so that the services are unregistered in reverse order.
     services.add(0, context.registerService(WarningSource.class, supervisor, null));
@@ -73,6 +82,7 @@ public final class EtcdProcessComponent {
     supervisor.close();
     certificates.close();
     configuration.close();
+    peers.close();
   }
 
   /** Waits for the certificate files, without which etcd would exit at once. */

@@ -3,6 +3,7 @@ package sh.crit.e2d.etcd.supervisor.internal;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,7 @@ final class EtcdStarter {
   private final LogFiles logs;
   private final StartSpace space;
   private final ReadOnlyPort readOnly;
+  private final PeerPort peerPort;
   private final EtcdRecord record;
   private final TailKeeper tail;
 
@@ -39,7 +41,9 @@ final class EtcdStarter {
       Launcher launcher,
       LogFiles logs,
       StartSpace space,
-      ReadOnlyPort readOnly) {
+      ReadOnlyPort readOnly,
+      PeerPort peerPort) {
+    this.peerPort = peerPort;
     this.settings = settings;
     this.binaryManager = binaryManager;
     this.launcher = launcher;
@@ -94,7 +98,9 @@ final class EtcdStarter {
   private Started execute(EtcdBinary binary, EtcdSettings with, EtcdLaunch launch)
       throws E2dException, IOException {
     logs.begin();
-    List<String> line = readOnly.arguments(binaryManager.arguments(binary, with, launch), launch);
+    List<String> arguments = new ArrayList<>(binaryManager.arguments(binary, with, launch));
+    arguments.addAll(peerPort.restrict(with, launch));
+    List<String> line = readOnly.arguments(arguments, launch);
     Process process = launcher.execute(line, settings.files().home(), logs.current());
     ChildProcess child = ChildProcess.started(process, launch.name());
     recordOrEnd(child);

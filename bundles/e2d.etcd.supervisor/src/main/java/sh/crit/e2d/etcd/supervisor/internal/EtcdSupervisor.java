@@ -26,6 +26,7 @@ import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
+import sh.crit.e2d.internal.gossip.PeerCertificates;
 import sh.crit.e2d.internal.notice.CodedWarnings;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
@@ -54,6 +55,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
   private final Preparation preparation;
   private final ReadOnlyPort readOnly;
   private final RejectedClients rejected;
+  private final PeerPort peerPort;
   private final StateListeners listeners = new StateListeners();
   private final ReentrantLock lifecycleLock = new ReentrantLock();
   private volatile EtcdProcessState state;
@@ -74,13 +76,15 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
       LongSupplier clock,
       FreeSpace space,
       Preparation preparation,
-      RestartFile restart)
+      RestartFile restart,
+      PeerCertificates peers)
       throws E2dException {
     this.preparation = preparation;
     this.restart = restart;
     this.settings = settings;
     this.rejected = new RejectedClients(clock);
     this.readOnly = new ReadOnlyPort(settings, rejected);
+    this.peerPort = new PeerPort(settings, peers);
     this.clock = clock;
     this.logs = new LogFiles(settings.files().logs(), LOG_LIMIT);
     this.finder = new ProcessFinder(settings.files());
@@ -90,7 +94,13 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
         new LocalBinaryManager(settings, searchPath, startSpace, () -> state().pid());
     this.starter =
         new EtcdStarter(
-            settings, binaryManager, new Launcher(searchPath), logs, startSpace, readOnly);
+            settings,
+            binaryManager,
+            new Launcher(searchPath),
+            logs,
+            startSpace,
+            readOnly,
+            peerPort);
     this.state = new EtcdProcessState(false, 0, false, clock.getAsLong(), Optional.empty());
     Optional<ProcessHandle> running = finder.find();
     if (running.isPresent() && !RecoveryJump.endsLeftover(settings.files(), running.get())) {
@@ -254,7 +264,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
         WarningCode.ETCD_SETTINGS.all(binaryManager.refusedFlags()),
         WarningCode.ETCD_SETTINGS.all(binaryManager.adoption().warning()),
         WarningCode.INSECURE_PORT.all(settings.openPorts()),
-        WarningCode.INSECURE_PORT.all(binaryManager.peerPortWarning()),
+        binaryManager.flagsWithPeerTls().map(peerPort::notices).orElse(List.of()),
         WarningCode.CLIENT_REJECTED.all(rejected.warnings()));
   }
 

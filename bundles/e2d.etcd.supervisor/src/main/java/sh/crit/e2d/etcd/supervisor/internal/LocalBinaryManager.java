@@ -127,11 +127,9 @@ final class LocalBinaryManager implements BinaryManager {
     return pid == 0 ? Optional.empty() : launch.of(pid);
   }
 
-  /** Returns a warning if the running etcd may accept client certificates on its peer port. */
-  Optional<String> peerPortWarning() {
-    return record()
-        .filter(LaunchRecord::servesPeersByTls)
-        .flatMap(was -> PeerPort.warning(settings.peer().caCert(), was.flags()));
+  /** Returns the flags of the running etcd; empty unless its peer port has TLS. */
+  Optional<List<String>> flagsWithPeerTls() {
+    return record().filter(LaunchRecord::servesPeersByTls).map(LaunchRecord::flags);
   }
 
   private Optional<LaunchRecord> last() {

@@ -1,27 +1,53 @@
 package sh.crit.e2d.etcd.supervisor.internal;
 
+import static sh.crit.e2d.internal.gossip.PeerCertificates.ISSUED_NAME;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import sh.crit.e2d.common.files.FileErrors;
+import sh.crit.e2d.common.machine.NodeMemory;
+import sh.crit.e2d.common.text.ShellQuoting;
+import sh.crit.e2d.etcd.data.internal.EtcdDataDirectory;
+import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
+import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.internal.gossip.PeerCertificates;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
+import sh.crit.e2d.transport.tls.CertificateNames;
 import sh.crit.e2d.transport.tls.PemFile;
+import sh.crit.e2d.transport.tls.PortRules;
+import sh.crit.e2d.transport.tls.PortTrust;
 
 /**
- * Checks whether client certificates may be accepted on the peer port, which bypasses etcd's access
- * control.
+ * Keeps clients' certificates away from the peer port, which bypasses etcd's access control.
  *
  * <p>On that port etcd accepts every certificate that the CA has issued, unless the certificate
- * lists only addresses other than the caller's, or a flag requires a certain name.
+ * lists only addresses other than the caller's, or a flag requires a certain name. If e2d has
+ * issued the certificates of all members, it sets that flag itself. It never derives the flag from
+ * other certificates, because the next member may have another name. It prints the flag instead.
  *
- * <p>Client certificates can pass this check if the CA has name constraints, or if etcd.flags
- * disables etcd's address check. The node's status shows a warning in both cases.
+ * @param others the names in the other nodes' certificates
  */
-final class PeerPort {
-  private static final Pattern ONLY_MEMBERS =
-      Pattern.compile("--peer-cert-allowed-(cn|hostname)=.+");
+record PeerPort(EtcdSettings settings, PeerCertificates others) {
+  private static final Logger LOGGER = LoggerFactory.getLogger(PeerPort.class);
+
+  private static final String ONLY_ISSUED = "--" + PortRules.PEER_NAMES + "=" + ISSUED_NAME;
+
   private static final Pattern ANY_ADDRESS =
       Pattern.compile("--(experimental-)?peer-skip-client-san-verification=(?i:1|t|true)");
 
@@ -30,43 +56,131 @@ final class PeerPort {
 
   private static final String NAME_CONSTRAINTS = "2.5.29.30";
 
-  private PeerPort() {}
+  /**
+   * Returns the flag that e2d adds at this start, if any, and remembers that. After an outage etcd
+   * starts before any other node can be asked. A running etcd is not restarted for this flag.
+   *
+   * @param with the settings of this start
+   */
+  List<String> restrict(EtcdSettings with, EtcdLaunch launch) {
+    boolean restricts =
+        !PortRules.ofPeers(with.flags()).restrictsNames()
+            && ownName().equals(Optional.of(ISSUED_NAME))
+            && (restricted().recall().isPresent() || areAllIssued(launch));
+    try {
+      if (restricts) {
+        restricted().keep("true");
+      } else {
+        restricted().forget();
+      }
+    } catch (IOException e) {
+      // A full disk must not keep etcd from starting.
+      LOGGER.warn("cannot save whether the peer port is restricted: {}", FileErrors.reason(e));
+    }
+    return restricts ? List.of(ONLY_ISSUED) : List.of();
+  }
+
+  private boolean areAllIssued(EtcdLaunch launch) {
+    Map<String, String> names = others.commonNames();
+    Set<String> known =
+        Stream.concat(Stream.of(settings.advertisePeer().text()), names.keySet().stream())
+            .map(PeerPort::address)
+            .collect(Collectors.toSet());
+    if (!names.values().stream().allMatch(ISSUED_NAME::equals)) {
+      return false;
+    }
+    List<String> members = peerUrls(launch);
+    return !members.isEmpty() && members.stream().map(PeerPort::address).allMatch(known::contains);
+  }
+
+  /** Returns the peer URLs of the members; empty if they are unknown. */
+  private List<String> peerUrls(EtcdLaunch launch) {
+    if (!launch.mode().continues()) {
+      return launch.initialCluster().stream().map(Ballot.InitialMember::peerUrl).toList();
+    }
+    return new EtcdDataDirectory(settings.files(), Clock.systemUTC())
+        .inspect().members().stream().flatMap(member -> member.peerUrls().stream()).toList();
+  }
+
+  /** Leaves out the scheme, which differs while a cluster changes to TLS. */
+  private static String address(String url) {
+    return url.replaceFirst("^https?://", "");
+  }
+
+  private NodeMemory.Fact restricted() {
+    return new NodeMemory(settings.files().dataDir(), List.of()).restrictedPeerPort();
+  }
+
+  private Optional<String> ownName() {
+    return settings.peer().present()
+        ? CertificateNames.commonName(Path.of(settings.peer().cert()))
+        : Optional.empty();
+  }
 
   /**
-   * Returns a warning if client certificates may be accepted on the peer port.
+   * Returns the warnings about a peer port with TLS.
    *
-   * @param caCert the file with the CAs; empty for none
-   * @param flags the flags with which etcd runs
+   * @param flags the configured flags with which etcd runs
    */
-  static Optional<String> warning(String caCert, List<String> flags) {
-    if (caCert.isEmpty() || flags.stream().anyMatch(ONLY_MEMBERS.asMatchPredicate())) {
-      return Optional.empty();
+  List<Notice> notices(List<String> flags) {
+    SortedSet<String> names = new TreeSet<>(others.commonNames().values());
+    ownName().ifPresent(names::add);
+    PortRules rules =
+        PortRules.ofPeers(restricted().recall().isPresent() ? List.of(ONLY_ISSUED) : flags);
+    if (rules.restrictsNames()) {
+      return WarningCode.ETCD_SETTINGS.all(lockedOut(rules.commonNames(), names));
     }
-    Optional<String> cause =
-        flags.stream().anyMatch(ANY_ADDRESS.asMatchPredicate())
-            ? Optional.of("etcd.flags disables the address check, so client certificates")
-            : cas(caCert).stream().flatMap(each -> cause(each).stream()).findFirst();
-    return cause.map(words ->
-        words
-            + " are accepted on the peer port, which bypasses etcd's access control: set"
-            + " peer-cert-allowed-cn in etcd.flags to the common name of the members'"
-            + " certificates, which is e2d-peer if e2d has issued them");
+    Path cas = Path.of(settings.server().caCert());
+    if (settings.peer().caCert().isEmpty() || isSeparate(flags, cas)) {
+      return List.of();
+    }
+    return WarningCode.INSECURE_PORT.all(
+        Stream.of(names)
+            .filter(all -> !all.equals(Set.of(ISSUED_NAME)) || admitsIssuedClients(flags, cas))
+            .map(all ->
+                "certificates of clients may be accepted on the peer port, which bypasses etcd's access control: "
+                    + remedy(all))
+            .toList());
   }
 
-  private static Optional<String> cause(X509Certificate ca) {
-    if (OF_CHART.matcher(ca.getSubjectX500Principal().getName()).matches()) {
-      return Optional.of("client certificates from an earlier chart contain no address, so they");
-    }
-    return Optional.ofNullable(ca.getExtensionValue(NAME_CONSTRAINTS))
-        .map(any -> "client certificates that e2d issues under name constraints");
+  private boolean isSeparate(List<String> flags, Path cas) {
+    return flags.contains("--peer-trusted-ca-file=" + settings.peer().caCert())
+        && PortTrust.isSeparate(Path.of(settings.peer().caCert()), cas);
   }
 
-  private static List<X509Certificate> cas(String caCert) {
+  private static Optional<String> lockedOut(List<String> allowed, SortedSet<String> names) {
+    return allowed.isEmpty() || allowed.containsAll(names)
+        ? Optional.empty()
+        : Optional.of(
+            "etcd refuses a node, because the common name of its peer certificate is not allowed: if that node belongs to this cluster, "
+                + remedy(Stream.concat(allowed.stream(), names.stream()).distinct().toList()));
+  }
+
+  private static String remedy(Collection<String> names) {
+    return names.isEmpty() || names.stream().anyMatch(name -> name.isEmpty() || name.contains(","))
+        ? "give the members' certificates a common name without a comma and list it in etcd.flags."
+            + PortRules.PEER_NAMES
+            + ", or set tls.peerCaCert"
+        : "run on all nodes: e2d config set etcd.flags."
+            + PortRules.PEER_NAMES
+            + " "
+            + ShellQuoting.word(String.join(",", names));
+  }
+
+  /**
+   * Whether a client's certificate from e2d passes etcd's check of addresses. It normally fails
+   * that check, because it names the address 0.0.0.0.
+   */
+  private static boolean admitsIssuedClients(List<String> flags, Path cas) {
     try {
-      return PemFile.read(Path.of(caCert)).certificates();
+      return flags.stream().anyMatch(ANY_ADDRESS.asMatchPredicate())
+          || PemFile.read(cas).certificates().stream()
+              .anyMatch(ca ->
+                  OF_CHART.matcher(ca.getSubjectX500Principal().getName()).matches()
+                      || ca.getExtensionValue(NAME_CONSTRAINTS) != null);
     } catch (IOException | GeneralSecurityException e) {
       // The node's status already reports an unreadable CA file.
-      return List.of();
+      return false;
     }
   }
 }

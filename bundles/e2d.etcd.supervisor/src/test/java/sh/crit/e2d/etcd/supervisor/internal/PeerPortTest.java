@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
+import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.testkit.net.TestPki;
 
 /** Which certificates a real etcd admits as members, and what the node says of that. */
@@ -98,12 +101,74 @@ class PeerPortTest {
     assertFalse(warns(supervisor));
   }
 
-  @Test
-  void anotherCaIsReportedOnlyIfAddressesAreNotChecked() throws Exception {
-    String other = new TestPki(dir.resolve("other")).caCert.toString();
-    String flag = "--experimental-peer-skip-client-san-verification=";
+  /** Gives the member a peer certificate with the name of those that e2d issues. */
+  private void useIssuedName() throws Exception {
+    node.pki.issue("e2d-peer", TestPki.Form.PKCS8_EC);
+    Files.copy(
+        node.pki.cert("e2d-peer"), node.pki.cert("peer"), StandardCopyOption.REPLACE_EXISTING);
+    Files.copy(node.pki.key("e2d-peer"), node.pki.key("peer"), StandardCopyOption.REPLACE_EXISTING);
+  }
 
-    assertEquals(Optional.empty(), PeerPort.warning(other, List.of(flag + false)));
-    assertTrue(PeerPort.warning(other, List.of(flag + true)).isPresent());
+  @Test
+  void certificatesFromE2dNeedNoFlag() throws Exception {
+    useIssuedName();
+    EtcdSupervisor supervisor = start();
+    assertTrue(admits("peer"));
+    assertFalse(admits("earlier"));
+    assertFalse(warns(supervisor));
+    assertEquals(List.of(), supervisor.binaryManager().difference().wanted());
+    node.peerNames = Map.of("https://10.0.0.2:2380", "db2");
+    assertTrue(
+        supervisor.warnings().toString().contains("peer-cert-allowed-cn 'e2d-peer,db2'"),
+        supervisor.warnings().toString());
+  }
+
+  private List<String> restrict(String... others) throws Exception {
+    List<Ballot.InitialMember> members =
+        Stream.concat(Stream.of(node.settings().advertisePeer().text()), Stream.of(others))
+            .map(url -> new Ballot.InitialMember(url, url))
+            .toList();
+    return new PeerPort(node.settings(), () -> node.peerNames)
+        .restrict(
+            node.settings(),
+            new EtcdLaunch("n1", EtcdLaunch.Mode.JOIN, members, "token", false, ""));
+  }
+
+  @Test
+  void noMemberIsLockedOut() throws Exception {
+    String other = "https://10.0.0.2:2380";
+    assertEquals(List.of(), restrict(), "its own certificate is not from e2d");
+    useIssuedName();
+    assertEquals(List.of(), restrict(other), "the other's certificate is unknown");
+    node.peerNames = Map.of(other, "db2");
+    assertEquals(List.of(), restrict(other));
+    node.peerNames = Map.of(other, "e2d-peer");
+    assertEquals(List.of("--peer-cert-allowed-cn=e2d-peer"), restrict(other));
+    node.peerNames = Map.of();
+    assertEquals(List.of("--peer-cert-allowed-cn=e2d-peer"), restrict(other), "after an outage");
+    List<String> usual = node.flags;
+    admitOnlyPeers();
+    assertEquals(List.of(), restrict(other), "the operator's list wins");
+    node.flags = usual;
+    assertEquals(List.of(), restrict(other), "that list may have admitted others");
+  }
+
+  @Test
+  void theWarningPrintsTheNamesOfAllMembers() throws Exception {
+    List<Notice> notices =
+        new PeerPort(node.settings(), () -> Map.of("a", "db 2")).notices(List.of());
+    assertTrue(
+        notices.toString().contains("etcd.flags.peer-cert-allowed-cn 'db 2,peer'"),
+        notices.toString());
+  }
+
+  @Test
+  void certificatesFromE2dAreReportedOnlyIfAddressesAreNotChecked() throws Exception {
+    node.pki = new TestPki(dir.resolve("other"));
+    useIssuedName();
+    PeerPort port = new PeerPort(node.settings(), Map::of);
+    String flag = "--experimental-peer-skip-client-san-verification=";
+    assertEquals(List.of(), port.notices(List.of(flag + false)));
+    assertEquals(1, port.notices(List.of(flag + true)).size());
   }
 }

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.awaitility.core.ConditionTimeoutException;
 import sh.crit.e2d.api.error.E2dException;
@@ -41,6 +42,9 @@ final class TestNode {
 
   /** The certificates of new supervisors; null for no TLS. */
   TestPki pki;
+
+  /** The common names of the other nodes' peer certificates, by peer URL. */
+  Map<String, String> peerNames = Map.of();
 
   /** A CA that is configured without certificates of the node. */
   String caCert = "";
@@ -95,7 +99,8 @@ final class TestNode {
             System::nanoTime,
             space,
             () -> {},
-            new RestartFile(files, files.home(), () -> Optional.of(new byte[0])));
+            new RestartFile(files, files.home(), () -> Optional.of(new byte[0])),
+            () -> peerNames);
     supervisors.add(supervisor);
     supervisor.admitClients(() -> true);
     return supervisor;

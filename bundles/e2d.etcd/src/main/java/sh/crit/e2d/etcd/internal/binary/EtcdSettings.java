@@ -73,9 +73,14 @@ public record EtcdSettings(
                 text(config.serverCert()),
                 text(config.serverKey()))
             .validated("listenClientUrl", listenClient),
-        new TlsFiles("peer", text(config.caCert()), text(config.peerCert()), text(config.peerKey()))
+        new TlsFiles("peer", peerCaCert(config), text(config.peerCert()), text(config.peerKey()))
             .validated("listenPeerUrl", listenPeer),
         Arrays.stream(config.flags()).map(flag -> "--" + flag).toList());
+  }
+
+  /** Returns the file with the CAs of the peer port; empty for none. */
+  public static String peerCaCert(EtcdConfig config) {
+    return text(text(config.peerCaCert()).isEmpty() ? config.caCert() : config.peerCaCert());
   }
 
   /**

@@ -1,5 +1,6 @@
 package sh.crit.e2d.etcd.internal.binary;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,8 +28,8 @@ import sh.crit.e2d.transport.tls.PemFile;
  *
  * @param configured the value of {@code etcd.binary}; empty if it is not set
  * @param binary the executed binary
- * @param trust the SHA-256 of the CA file, then of each certificate in it; empty without
- *     certificates. etcd reads the CA file only at startup, unlike its own certificates
+ * @param trust the SHA-256 of the CA files, then of each CA of clients; empty without certificates.
+ *     etcd reads the CA file only at startup, unlike its own certificates
  * @param flags the flags for certificates and for serving without TLS, and {@code etcd.flags}
  */
 public record LaunchRecord(
@@ -205,8 +206,11 @@ public record LaunchRecord(
     if (file.isEmpty() || !(settings.server().present() || settings.peer().present())) {
       return List.of();
     }
-    byte[] content = Files.readAllBytes(Path.of(file));
-    List<String> digests = new ArrayList<>(List.of(Sha256.of(content)));
+    ByteArrayOutputStream content = new ByteArrayOutputStream();
+    for (String each : Stream.of(file, settings.peer().caCert()).distinct().toList()) {
+      Files.copy(Path.of(each), content);
+    }
+    List<String> digests = new ArrayList<>(List.of(Sha256.of(content.toByteArray())));
     try {
       for (X509Certificate ca : PemFile.read(Path.of(file)).certificates()) {
         digests.add(Sha256.of(ca.getEncoded()));

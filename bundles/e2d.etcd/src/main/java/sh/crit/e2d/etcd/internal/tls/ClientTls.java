@@ -1,24 +1,19 @@
 package sh.crit.e2d.etcd.internal.tls;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.cert.CRL;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import javax.naming.NamingException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSocket;
+import sh.crit.e2d.transport.tls.CertificateNames;
+import sh.crit.e2d.transport.tls.PortRules;
 
 /**
  * Accepts TLS connections from clients in place of etcd, with the checks that etcd would make.
@@ -113,42 +108,12 @@ public record ClientTls(PemFiles pem, List<String> flags) {
    * @throws IOException if etcd's flags reject the certificate
    */
   public String user(X509Certificate client) throws IOException {
-    try {
-      if (isRevoked(client) || !hasAllowedHost(client)) {
-        throw new SSLPeerUnverifiedException(
-            client.getSubjectX500Principal() + " is revoked or lacks an allowed name");
-      }
-      String name = "";
-      for (Rdn part : new LdapName(client.getSubjectX500Principal().getName()).getRdns()) {
-        var common = part.toAttributes().get("CN");
-        name = common != null && common.get() instanceof String text ? text : name;
-      }
-      return name;
-    } catch (GeneralSecurityException | NamingException e) {
-      throw new IOException("a client's certificate cannot be checked: " + e.getMessage(), e);
+    Optional<String> objection = PortRules.ofClients(flags).objection(List.of(client));
+    if (objection.isPresent()) {
+      throw new SSLPeerUnverifiedException(
+          client.getSubjectX500Principal() + " " + objection.get());
     }
-  }
-
-  private boolean isRevoked(X509Certificate client) throws IOException, GeneralSecurityException {
-    for (String file : flag("client-crl-file")) {
-      try (InputStream in = Files.newInputStream(Path.of(file))) {
-        CRL list = CertificateFactory.getInstance("X.509").generateCRL(in);
-        if (list.isRevoked(client)) {
-          return true;
-        }
-      }
-    }
-    return false;
-  }
-
-  private boolean hasAllowedHost(X509Certificate client) throws GeneralSecurityException {
-    List<String> allowed = flag("client-cert-allowed-hostname");
-    var names = client.getSubjectAlternativeNames();
-    return allowed.isEmpty()
-        || (names != null
-            && names.stream()
-                .map(name -> String.valueOf(name.get(1)))
-                .anyMatch(name -> allowed.stream().anyMatch(name::equalsIgnoreCase)));
+    return CertificateNames.commonName(client);
   }
 
   private List<String> flag(String name) {

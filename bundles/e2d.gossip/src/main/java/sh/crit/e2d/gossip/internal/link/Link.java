@@ -11,13 +11,14 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Optional;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import sh.crit.e2d.gossip.internal.link.Security.Mode;
 
 /**
  * A connection between two nodes, with mutual TLS if gossip is secured.
@@ -34,11 +35,18 @@ final class Link extends Socket {
 
   private static final String[] PROTOCOLS = {"TLSv1.3"};
 
+  /**
+   * The application protocol that a caller offers if it uses its peer certificate. A node that also
+   * has a CA key must know that before it presents a certificate.
+   */
+  private static final String PEER_CERT_PROTOCOL = "e2d-peer-cert";
+
   private final Security security;
   private final MismatchedPeers mismatches;
   private final WriteProgress progress = new WriteProgress();
   private volatile InputStream in;
   private volatile OutputStream out;
+  private volatile Mode mode;
 
   /**
    * @param security how the connection is secured
@@ -58,28 +66,32 @@ final class Link extends Socket {
   public void connect(SocketAddress endpoint, int timeoutMillis) throws IOException {
     super.connect(endpoint, timeoutMillis);
     InetSocketAddress to = new InetSocketAddress(getInetAddress(), getPort());
-    Optional<SSLContext> tls = security.towards(to);
-    if (tls.isEmpty()) {
+    mode = security.towards(to);
+    if (mode == Mode.PLAIN) {
       in = new AlertDetector(super.getInputStream(), to);
+      closeIfUnfit();
       return;
     }
     DeadlineInput raw = new DeadlineInput(super.getInputStream(), HANDSHAKE);
     in = raw;
     try {
-      handshake(tls.get(), true);
+      handshake(true);
     } catch (SecurityMismatch e) {
-      mismatch(to, e.kind());
-      throw e;
+      throw mismatch(to, e);
     }
     raw.lift();
-    mismatches.reached(to);
+    in = new AlertDetector(in, to);
+    if (mode == Mode.CA_KEY) {
+      mismatches.reached(to);
+    }
   }
 
   /** Records a security mismatch with a node, unless the next connection will adapt to it. */
-  private void mismatch(InetSocketAddress node, SecurityMismatch.Kind kind) {
-    if (!security.learn(node, kind)) {
-      mismatches.failed(node, kind);
+  private SecurityMismatch mismatch(InetSocketAddress node, SecurityMismatch found) {
+    if (!security.learn(node, mode, found.kind())) {
+      mismatches.failed(node, found);
     }
+    return found;
   }
 
   /**
@@ -93,37 +105,48 @@ final class Link extends Socket {
   void accept(Duration timeout) throws IOException {
     DeadlineInput raw = new DeadlineInput(super.getInputStream(), timeout);
     byte[] first = raw.readNBytes(Preamble.OPENING);
-    boolean plain = Preamble.isGossip(first);
-    if (Preamble.isTls(first) && security.tls().isEmpty()) {
+    mode = Preamble.isGossip(first) ? Mode.PLAIN : security.preferred();
+    if (Preamble.isTls(first) && mode == Mode.PLAIN) {
       TlsAlert.NOT_SECURED.sendAndEnd(this, super.getOutputStream(), raw);
       throw new SecurityMismatch(SecurityMismatch.Kind.ONLY_OTHER_SECURED, null);
     }
-    if (plain && !security.acceptsPlain()) {
+    if (!security.accepts(mode)) {
       TlsAlert.SECURED.sendAndEnd(this, super.getOutputStream(), raw);
       throw new SecurityMismatch(SecurityMismatch.Kind.ONLY_THIS_SECURED, null);
     }
+    if (Preamble.isTls(first) && mode == Mode.CA_KEY && security.accepts(Mode.PEER_CERT)) {
+      first = Preamble.clientHello(first, raw);
+      boolean offered = new String(first, StandardCharsets.ISO_8859_1).contains(PEER_CERT_PROTOCOL);
+      mode = offered ? Mode.PEER_CERT : Mode.CA_KEY;
+    }
     in = new SequenceInputStream(new ByteArrayInputStream(first), raw);
-    if (security.tls().isPresent() && !plain) {
-      handshake(security.tls().get(), false);
+    if (mode != Mode.PLAIN) {
+      handshake(false);
     }
     byte[] preamble = Preamble.read(in);
     in = new SequenceInputStream(new ByteArrayInputStream(preamble), in);
     raw.lift();
   }
 
-  private void handshake(SSLContext context, boolean client) throws IOException {
+  private void handshake(boolean client) throws IOException {
     SSLSocket layer =
         (SSLSocket)
-            context
+            security
+                .context(mode, getInetAddress())
                 .getSocketFactory()
                 .createSocket(this, getInetAddress().getHostAddress(), getPort(), true);
     layer.setUseClientMode(client);
     layer.setEnabledProtocols(PROTOCOLS);
     layer.setNeedClientAuth(true);
+    if (client && mode == Mode.PEER_CERT) {
+      SSLParameters parameters = layer.getSSLParameters();
+      parameters.setApplicationProtocols(new String[] {PEER_CERT_PROTOCOL});
+      layer.setSSLParameters(parameters);
+    }
     try {
       layer.startHandshake();
     } catch (SSLException e) {
-      throw SecurityMismatch.of(e).map(IOException.class::cast).orElse(e);
+      throw SecurityMismatch.of(e, mode).map(IOException.class::cast).orElse(e);
     }
     in = layer.getInputStream();
     out = layer.getOutputStream();
@@ -141,7 +164,11 @@ final class Link extends Socket {
     return current != null ? current : progress.track(super.getOutputStream());
   }
 
-  void closeIfStalled() {
+  /** Closes the link if a write has stalled, or if its mode is no longer accepted. */
+  void closeIfUnfit() {
+    if (mode != null && !security.accepts(mode)) {
+      discard();
+    }
     if (progress.isStalled()) {
       LOG.debug("connection to {} closed: a write has stalled", getRemoteSocketAddress());
       discard();
@@ -158,9 +185,9 @@ final class Link extends Socket {
   }
 
   /**
-   * Checks whether an outgoing connection without TLS is answered with a TLS alert, which means
-   * that the other node requires TLS. If no bytes arrive, that node has just stopped, which is not
-   * a mismatch.
+   * Checks whether the first answer on an outgoing connection is a TLS alert. Without TLS, it means
+   * that the other node requires TLS. With TLS 1.3, it is how a caller learns that its certificate
+   * was rejected. If no bytes arrive, the other node has just stopped, which is not a mismatch.
    */
   private final class AlertDetector extends FilterInputStream {
     private final InetSocketAddress from;
@@ -188,10 +215,16 @@ final class Link extends Socket {
         return;
       }
       checked = true;
-      byte[] first = in.readNBytes(2);
+      byte[] first;
+      try {
+        first = in.readNBytes(2);
+      } catch (SSLException e) {
+        throw SecurityMismatch.of(e, mode)
+            .<IOException>map(found -> mismatch(from, found))
+            .orElse(e);
+      }
       if (TlsAlert.begins(first, 0, first.length)) {
-        mismatch(from, SecurityMismatch.Kind.ONLY_OTHER_SECURED);
-        throw new SecurityMismatch(SecurityMismatch.Kind.ONLY_OTHER_SECURED, null);
+        throw mismatch(from, new SecurityMismatch(SecurityMismatch.Kind.ONLY_OTHER_SECURED, null));
       }
       if (first.length > 0) {
         mismatches.reached(from);

@@ -50,16 +50,16 @@ public final class LinkFactory extends DefaultSocketFactory {
   }
 
   /**
-   * Closes stalled connections. Their blocked writers fail, and JGroups reconnects with the next
-   * message.
+   * Closes connections that are stalled, or that are plain although that is no longer accepted.
+   * Blocked writers fail, and JGroups reconnects with the next message.
    */
-  private void closeStalled() {
-    open.forEach(Link::closeIfStalled);
+  public void closeUnfit() {
+    open.forEach(Link::closeIfUnfit);
   }
 
   @Override
   public ServerSocket createServerSocket(String service) throws IOException {
-    return new LinkServerSocket(this::create, this::closeStalled, threads, mismatches);
+    return new LinkServerSocket(this::create, this::closeUnfit, threads, mismatches);
   }
 
   @Override

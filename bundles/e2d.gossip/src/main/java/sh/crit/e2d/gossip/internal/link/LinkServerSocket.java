@@ -157,7 +157,7 @@ final class LinkServerSocket extends ServerSocket {
         throw new SocketException("no longer accepting, or too many at once");
       }
     } catch (SecurityMismatch e) {
-      mismatches.rejected(from, e.kind());
+      mismatches.rejected(from, e);
       discard(link, e);
     } catch (IOException | RuntimeException e) {
       discard(link, e);

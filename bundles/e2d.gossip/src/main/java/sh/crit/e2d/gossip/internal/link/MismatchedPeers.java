@@ -41,14 +41,21 @@ public final class MismatchedPeers {
     this.clock = clock;
   }
 
+  /** Returns an instance that logs nothing, because its clock stands at the time of a log line. */
+  static MismatchedPeers unlogged() {
+    MismatchedPeers quiet = new MismatchedPeers(() -> 0);
+    quiet.logged = true;
+    return quiet;
+  }
+
   /** The failed connections of one address. */
   private static final class Entry {
     private final TreeMap<Long, Integer> perMinute = new TreeMap<>();
-    private SecurityMismatch.Kind kind;
+    private SecurityMismatch last;
     private boolean logged;
 
-    private void add(SecurityMismatch.Kind how, long minute) {
-      kind = how;
+    private void add(SecurityMismatch how, long minute) {
+      last = how;
       perMinute.merge(minute, 1, Integer::sum);
     }
 
@@ -59,15 +66,15 @@ public final class MismatchedPeers {
   }
 
   /** Records that an incoming connection was rejected. */
-  synchronized void rejected(InetAddress from, SecurityMismatch.Kind kind) {
-    Entry entry = add(incoming, from, kind);
+  synchronized void rejected(InetAddress from, SecurityMismatch mismatch) {
+    Entry entry = add(incoming, from, mismatch);
     log(entry, incoming(from.getHostAddress(), entry));
   }
 
   /** Records that an outgoing connection has failed. */
-  synchronized void failed(InetSocketAddress to, SecurityMismatch.Kind kind) {
-    Entry entry = add(outgoing, to, kind);
-    log(entry, outgoing(to, entry, true));
+  synchronized void failed(InetSocketAddress to, SecurityMismatch mismatch) {
+    Entry entry = add(outgoing, to, mismatch);
+    log(entry, outgoing(to, mismatch, true));
   }
 
   /** Forgets the mismatches of an address after a connection from it was accepted. */
@@ -78,6 +85,15 @@ public final class MismatchedPeers {
   /** Like {@link #accepted}, for an outgoing connection. */
   synchronized void reached(InetSocketAddress to) {
     outgoing.remove(to);
+  }
+
+  /**
+   * Whether a node that this one has called in the last minutes has answered that it has no TLS.
+   */
+  public synchronized boolean hasPlainPeer() {
+    return outgoing.values().stream()
+        .filter(entry -> entry.since(minute() - MINUTES + 1) > 0)
+        .anyMatch(entry -> entry.last.kind() == SecurityMismatch.Kind.ONLY_THIS_SECURED);
   }
 
   /**
@@ -120,18 +136,18 @@ public final class MismatchedPeers {
     outgoing.forEach((to, entry) -> {
       if (!before.contains(to.getAddress())) {
         shown.add(to.getAddress());
-        lines.add(outgoing(to, entry, alone));
+        lines.add(outgoing(to, entry.last, alone));
       }
     });
   }
 
-  private <A> Entry add(Map<A, Entry> entries, A address, SecurityMismatch.Kind kind) {
+  private <A> Entry add(Map<A, Entry> entries, A address, SecurityMismatch mismatch) {
     Entry previous = entries.remove(address);
     if (previous == null && entries.size() >= MAX_ADDRESSES) {
       entries.remove(entries.keySet().iterator().next());
     }
     Entry entry = previous == null ? new Entry() : previous;
-    entry.add(kind, minute());
+    entry.add(mismatch, minute());
     entry.since(minute() - MINUTES + 1);
     entries.put(address, entry);
     return entry;
@@ -154,10 +170,12 @@ public final class MismatchedPeers {
 
   private static String incoming(String from, Entry entry) {
     String why =
-        switch (entry.kind) {
+        switch (entry.last.kind()) {
           case OTHER_KEY -> "its caKey is different or missing";
-          case ONLY_THIS_SECURED -> "it has no caKey, and this node has one";
-          case ONLY_OTHER_SECURED -> "it has a caKey, and this node has none";
+          case UNTRUSTED -> entry.last.detail();
+          case DISTRUSTED -> "it has a caKey, or does not trust this node's peer certificate";
+          case ONLY_THIS_SECURED -> "its gossip has no TLS, and this node requires it";
+          case ONLY_OTHER_SECURED -> "its gossip has TLS, and this node has no certificate";
         };
     int count = entry.since(Long.MIN_VALUE);
     return "refused "
@@ -171,17 +189,22 @@ public final class MismatchedPeers {
         + " min";
   }
 
-  private static String outgoing(InetSocketAddress to, Entry entry, boolean alone) {
+  static String outgoing(InetSocketAddress to, SecurityMismatch mismatch, boolean alone) {
     String node = new HostPort(to.getAddress().getHostAddress(), to.getPort()).toString();
-    return switch (entry.kind) {
+    return switch (mismatch.kind()) {
       case OTHER_KEY ->
           alone
               ? node + " refuses this node: caKey does not match the cluster's"
               : "no connection to " + node + ": its caKey does not match the cluster's";
+      case UNTRUSTED -> "no connection to " + node + ": " + mismatch.detail();
+      case DISTRUSTED -> node + " refuses this node's peer certificate; e2d status there says why";
       case ONLY_OTHER_SECURED ->
-          node + " refuses this node: it has a caKey, and this node has none; set caKey";
+          node
+              + " refuses this node: its gossip has TLS; set tls.caKey or tls.peerCert, as on that node";
       case ONLY_THIS_SECURED ->
-          "no connection to " + node + ": it has no caKey, and this node has one";
+          "no connection to "
+              + node
+              + ": its gossip has no TLS; give it certificates and e2d 2.0.0, or set tls.allowPlaintext here";
     };
   }
 }

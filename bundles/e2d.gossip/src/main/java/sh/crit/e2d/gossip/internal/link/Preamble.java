@@ -37,6 +37,20 @@ final class Preamble {
   }
 
   /**
+   * Reads the rest of the first TLS record, and returns the whole record. Its header ends with two
+   * bytes for the length, of which the opening contains the first.
+   */
+  static byte[] clientHello(byte[] opening, InputStream in) throws IOException {
+    int low = new DataInputStream(in).readUnsignedByte();
+    byte[] body = in.readNBytes(Byte.toUnsignedInt(opening[OPENING - 1]) << Byte.SIZE | low);
+    return ByteBuffer.allocate(OPENING + 1 + body.length)
+        .put(opening)
+        .put((byte) low)
+        .put(body)
+        .array();
+  }
+
+  /**
    * Reads the preamble.
    *
    * @throws IOException if the other side is not a JGroups member, closes the connection, or is too

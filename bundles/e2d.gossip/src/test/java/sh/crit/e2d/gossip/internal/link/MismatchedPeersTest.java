@@ -31,7 +31,7 @@ class MismatchedPeersTest {
   void countsMismatchesOfTheLastMinutes() throws Exception {
     assertEquals("", mismatches.problem(false));
     for (int i = 0; i < 12; i++) {
-      mismatches.rejected(address(3), Kind.OTHER_KEY);
+      mismatches.rejected(address(3), new SecurityMismatch(Kind.OTHER_KEY, null));
       pass(Duration.ofSeconds(10));
     }
     assertEquals(
@@ -39,7 +39,7 @@ class MismatchedPeersTest {
         mismatches.problem(false));
     pass(Duration.ofMinutes(6));
     assertEquals("", mismatches.problem(false));
-    mismatches.rejected(address(3), Kind.OTHER_KEY);
+    mismatches.rejected(address(3), new SecurityMismatch(Kind.OTHER_KEY, null));
     assertTrue(mismatches.problem(false).contains(": once in the last"), mismatches.problem(false));
     mismatches.accepted(address(3));
     assertEquals("", mismatches.problem(false));
@@ -48,8 +48,8 @@ class MismatchedPeersTest {
   @Test
   void eachHostIsShownOnce() throws Exception {
     InetSocketAddress node = new InetSocketAddress(address(3), 7980);
-    mismatches.rejected(address(3), Kind.OTHER_KEY);
-    mismatches.failed(node, Kind.OTHER_KEY);
+    mismatches.rejected(address(3), new SecurityMismatch(Kind.OTHER_KEY, null));
+    mismatches.failed(node, new SecurityMismatch(Kind.OTHER_KEY, null));
     assertEquals(
         "127.0.0.3:7980 refuses this node: caKey does not match the cluster's",
         mismatches.problem(true));
@@ -72,7 +72,7 @@ class MismatchedPeersTest {
     logger.addAppender(log);
     try {
       for (int i = 0; i < 10_000; i++) {
-        mismatches.rejected(address(i), Kind.ONLY_OTHER_SECURED);
+        mismatches.rejected(address(i), new SecurityMismatch(Kind.ONLY_OTHER_SECURED, null));
         pass(Duration.ofMillis(1));
       }
     } finally {

@@ -24,8 +24,8 @@ import sh.crit.e2d.internal.etcd.client.EtcdRecords.Position;
  * member that lags or has compacted that revision refuses the read. So neither lag, compaction nor
  * a forged message can make a healthy member look different.
  *
- * <p>Without tls.caKey, nodes do not send each other key names. A node then detects that its member
- * lacks a key entirely only if its database is at most 32 MiB.
+ * <p>Without secured gossip, nodes do not send each other key names. A node then detects that its
+ * member lacks a key entirely only if its database is at most 32 MiB.
  *
  * @param own the status of this node's member
  * @param ownUrl the URL at which this node reaches its member

@@ -28,10 +28,11 @@ import sh.crit.e2d.spi.http.Reply;
  * counts as sent when one receiver has accepted it. It is retried for the other receivers until a
  * newer alert replaces it. Thread-safe.
  *
- * <p>The leader's node is responsible, or else the node whose name sorts first. Without tls.caKey,
- * anybody can pose as a node. A node then puts no text from other nodes into its alerts, and
- * ignores their claims to have sent an alert. As a result, a new leader's node repeats unresolved
- * alerts, and every node that sees a problem sends its own alert once that is 10 minutes overdue.
+ * <p>The leader's node is responsible, or else the node whose name sorts first. Without secured
+ * gossip, anybody can pose as a node. A node then puts no text from other nodes into its alerts,
+ * and ignores their claims to have sent an alert. As a result, a new leader's node repeats
+ * unresolved alerts, and every node that sees a problem sends its own alert once that is 10 minutes
+ * overdue.
  */
 public final class Alerter {
   private static final Logger LOG = LoggerFactory.getLogger(Alerter.class);

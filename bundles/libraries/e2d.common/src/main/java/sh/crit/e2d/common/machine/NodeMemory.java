@@ -67,6 +67,16 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
     return ofData("encryption", false);
   }
 
+  /** Present once the node's gossip has been secured. It then never falls back to plain gossip. */
+  public Fact securedGossip() {
+    return ofData("gossip", false);
+  }
+
+  /** Present if e2d has last started etcd so that it admits only peer certificates from e2d. */
+  public Fact restrictedPeerPort() {
+    return new NodeMemory(dataDir, List.of()).ofData("peer-port", false);
+  }
+
   /**
    * The last {@code snapshot.file} with its settings. It is ignored on another machine, because a
    * cloned node must not write to the original's backup store.
@@ -117,6 +127,7 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
         List.<Function<NodeMemory, Fact>>of(
             NodeMemory::size,
             NodeMemory::encryption,
+            NodeMemory::securedGossip,
             NodeMemory::store,
             NodeMemory::certificates,
             NodeMemory::data)) {

@@ -22,7 +22,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdStandby;
  * node's etcd, and anybody can announce one if gossip is unsecured. In that case a command is
  * accepted only while the cluster's lock is held for it, which requires write access to etcd.
  *
- * <p>Without a caKey, a node accepts only the commands restore, follow and defrag --all from other
+ * <p>On such gossip, a node accepts only the commands restore, follow and defrag --all from other
  * nodes, and an attacker can still interfere with a real command. A cluster with an etcd alarm
  * cannot write the lock. With TLS, the command is then refused. Without TLS, or if the cluster is
  * fenced against writes, the command runs unverified. A node that restarts during a command may be
@@ -92,7 +92,7 @@ public final class RestoreOffers {
       warned = true;
       LOG.warn(
           "a restore command received by gossip is ignored until etcd"
-              + " confirms it; set caKey to authenticate gossip");
+              + " confirms it, because gossip is not secured");
     }
     return sightings.stream()
         .map(peer ->

@@ -369,7 +369,7 @@ public final class RestoreOperation {
         && !RestoreOffers.needsNoLock(control.client(), control.config())) {
       throw NodeControl.refused(
           "gossip is not secured and etcd rejects writes, so the other nodes cannot verify"
-              + " this command; disarm etcd's alarm first, or set caKey on all nodes");
+              + " this command; disarm etcd's alarm first, or secure gossip as e2d status advises");
     }
   }
 

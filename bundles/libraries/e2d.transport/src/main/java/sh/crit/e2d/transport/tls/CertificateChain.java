@@ -1,4 +1,4 @@
-package sh.crit.e2d.config.internal.machine;
+package sh.crit.e2d.transport.tls;
 
 import static sh.crit.e2d.transport.tls.TlsClient.ANY_USAGE;
 import static sh.crit.e2d.transport.tls.TlsClient.CLIENT_USAGE;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *
  * @param certificates the chain, starting with the leaf; each certificate is followed by its signer
  */
-record CertificateChain(List<X509Certificate> certificates) {
+public record CertificateChain(List<X509Certificate> certificates) {
   private static final int MAX_LENGTH = 8;
   private static final int SIGN_CERTIFICATES = 5;
 
@@ -30,7 +30,7 @@ record CertificateChain(List<X509Certificate> certificates) {
    *
    * @param others more certificates, which may include intermediate CAs
    */
-  static List<CertificateChain> find(
+  public static List<CertificateChain> find(
       X509Certificate first, List<X509Certificate> others, List<X509Certificate> cas) {
     List<CertificateChain> found = new ArrayList<>();
     new CertificateChain(List.of(first)).extend(others, cas, found);
@@ -70,7 +70,7 @@ record CertificateChain(List<X509Certificate> certificates) {
    * Returns why etcd would reject this chain, as text to append to the file name; empty if etcd
    * accepts it.
    */
-  Optional<String> objection(Instant now) {
+  public Optional<String> objection(Instant now) {
     return Stream.iterate(1, below -> below + 1)
         .limit(certificates.size() - 1L)
         .flatMap(below -> objection(certificates.get(below), below - 1, now).stream())
@@ -81,7 +81,7 @@ record CertificateChain(List<X509Certificate> certificates) {
    * Returns why a certificate cannot be a CA for nodes, as text to append to a message; empty if it
    * can.
    */
-  static Optional<String> whyCannotSign(X509Certificate signer) {
+  public static Optional<String> whyCannotSign(X509Certificate signer) {
     boolean[] usage = signer.getKeyUsage();
     boolean ca = signer.getVersion() < 3 || signer.getBasicConstraints() >= 0;
     if (!ca || (usage != null && !usage[SIGN_CERTIFICATES])) {
@@ -120,7 +120,7 @@ record CertificateChain(List<X509Certificate> certificates) {
   }
 
   /** Returns which of the usages "server" and "client" a certificate does not allow. */
-  static List<String> lackingUsages(X509Certificate certificate) {
+  public static List<String> lackingUsages(X509Certificate certificate) {
     List<String> allowed;
     try {
       allowed = certificate.getExtendedKeyUsage();
