@@ -193,6 +193,11 @@ public record NodeFiles(Path dataDir) {
     return home().resolve("log");
   }
 
+  /** The audit log, or with a number above 0, one of its older parts. */
+  public Path auditLog(int number) {
+    return home().resolve(number == 0 ? "audit.log" : "audit." + number + ".log");
+  }
+
   /** The history that the status page shows, and the alerts that were sent; may be lost. */
   public Path history() {
     return home().resolve("history");

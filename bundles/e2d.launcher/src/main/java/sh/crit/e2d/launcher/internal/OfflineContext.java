@@ -38,6 +38,7 @@ final class OfflineContext {
   private final ConfigurationChecker checker;
   private PrintStream err;
   private CommandCatalog catalog;
+  private String input;
 
   OfflineContext(
       ProcessEnvironment process,
@@ -157,9 +158,13 @@ final class OfflineContext {
     return new LastConfiguration(process.layout(), process.environment());
   }
 
+  /** Returns all of standard input. Each call returns the same text. */
   String standardInput() throws E2dException {
     try {
-      return new String(process.in().readAllBytes(), StandardCharsets.UTF_8);
+      if (input == null) {
+        input = new String(process.in().readAllBytes(), StandardCharsets.UTF_8);
+      }
+      return input;
     } catch (IOException e) {
       throw new E2dException(
           ErrorCode.BAD_CONFIGURATION,

@@ -67,6 +67,8 @@ public final class Program {
       return ErrorCode.BAD_USAGE.exitCode();
     }
     Optional<OfflineCommand> own = context.command(call.name());
-    return own.isPresent() ? own.get().run(call) : new RemoteCommands(context).ask(call);
+    return own.isPresent()
+        ? new AuditedRun(context).run(call, own.get())
+        : new RemoteCommands(context).ask(call);
   }
 }

@@ -21,6 +21,11 @@ final class ServiceVariables {
 
   private ServiceVariables() {}
 
+  /** Whether this process is the second run of a command. */
+  static boolean isRerun(OfflineContext context) {
+    return context.process().environment().containsKey(MARK);
+  }
+
   /**
    * Returns the exit code; empty if this process lacks no variable, and so runs the command itself.
    * The caller's own variables win.
@@ -29,7 +34,7 @@ final class ServiceVariables {
       throws E2dException, InterruptedException {
     Map<String, String> missing = new HashMap<>(context.node(choice).environment());
     missing.keySet().removeAll(context.process().environment().keySet());
-    if (missing.isEmpty() || context.process().environment().containsKey(MARK)) {
+    if (missing.isEmpty() || isRerun(context)) {
       return OptionalInt.empty();
     }
     List<String> words = new ArrayList<>();

@@ -38,7 +38,7 @@ import sh.crit.e2d.spi.command.TextLayout;
 record SettingsCommands(OfflineContext context) implements OfflineCommand {
 
   @Override
-  public int run(Call typed) throws E2dException {
+  public int run(Call typed) throws E2dException, InterruptedException {
     ProcessEnvironment around = context.process();
     ConfigurationChoice choice = context.choice(typed);
     ConfigurationSource source = LibraryChecker.source(choice);
@@ -52,6 +52,10 @@ record SettingsCommands(OfflineContext context) implements OfflineCommand {
     if (answered.isPresent()) {
       return answered.getAsInt();
     }
+    return new AuditedRun(context).record(typed, call, whole -> runOnFile(whole, choice));
+  }
+
+  private int runOnFile(Call call, ConfigurationChoice choice) throws E2dException {
     CommandResult<?> result = context.node(choice).settings().run(call);
     String text =
         call.json() ? Gsons.UNESCAPED.toJson(result.value()) : result.text(TextLayout.PLAIN);

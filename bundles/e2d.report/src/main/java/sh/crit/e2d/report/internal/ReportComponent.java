@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
-import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
@@ -75,27 +73,14 @@ public final class ReportComponent implements Reports {
   @Override
   public List<Share> write(OutputStream archive) throws IOException {
     Optional<NodeStatusView> status = find(NodeService.class).map(NodeService::nodeStatus);
-    Optional<Gossip> gossip = find(Gossip.class);
-    Map<String, String> members = new HashMap<>();
-    status.ifPresent(
-        now -> now.members().forEach(each -> members.put(each.peerUrl(), each.name())));
-    if (members.isEmpty()) {
-      // Without a quorum, use the member list in this node's data directory, so that the report can
-      // still show which nodes are missing.
-      gossip.flatMap(Gossip::published).stream()
-          .flatMap(self -> self.data().members().stream())
-          .forEach(each ->
-              each.peerUrls().stream().limit(1).forEach(url -> members.put(url, each.name())));
-    }
     List<ReportArchive.Source> sources = new ArrayList<>();
     sources.add(
         new ReportArchive.Source(
             status.map(NodeStatusView::node).orElse("this node"), own()::read));
-    List<PeerSighting> sightings = gossip.map(Gossip::sightings).orElse(List.of());
-    String ownUrl = status.map(NodeStatusView::peerUrl).orElse("");
     find(Questions.class)
         .ifPresent(questions ->
-            sources.addAll(ReportQuestions.others(questions, sightings, members, ownUrl)));
+            OtherNode.all(status, find(Gossip.class))
+                .forEach(node -> sources.add(ReportQuestions.source(questions, node))));
     return ReportArchive.write(sources, archive);
   }
 }

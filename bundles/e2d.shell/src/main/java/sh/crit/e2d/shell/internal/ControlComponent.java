@@ -15,6 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.audit.Auditing;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.control.ControlServer;
@@ -56,7 +57,8 @@ public final class ControlComponent {
       builtins = new OsgiBuiltins(context, processor);
       Gogo gogo = new Gogo((CommandProcessorImpl) processor, threadIo, builtins::install);
       server =
-          ControlServer.open(files, new RequestHandlers(files, commands, gogo), Limits.DEFAULT);
+          ControlServer.open(
+              files, new RequestHandlers(files, commands, gogo, Auditing.log()), Limits.DEFAULT);
     } catch (E2dException e) {
       LOG.error(
           "The control socket cannot be opened, so this node accepts no commands: {}",

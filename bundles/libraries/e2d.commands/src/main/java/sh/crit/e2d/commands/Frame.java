@@ -39,6 +39,12 @@ public final class Frame {
    */
   public static final int EDIT = 6;
 
+  /**
+   * The name of the client's login user, for the audit log. It directly follows the request. The
+   * clients of e2d 1 do not send it, and its nodes ignore it.
+   */
+  public static final int LOGIN = 7;
+
   private final int kind;
   private final byte[] content;
 

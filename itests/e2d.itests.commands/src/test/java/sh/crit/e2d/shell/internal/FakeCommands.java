@@ -14,9 +14,11 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.commands.CommandCatalog;
 import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.commands.Declaration;
+import sh.crit.e2d.internal.audit.AuditLog;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.node.ClusterManager;
 import sh.crit.e2d.internal.node.NodeService;
+import sh.crit.e2d.shell.internal.command.ClientAudit;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
 import sh.crit.e2d.shell.internal.command.CommandRunner;
 import sh.crit.e2d.shell.internal.command.CommandSource;
@@ -46,14 +48,19 @@ public final class FakeCommands implements CommandSource {
 
   /** Answers the command line, but no shell, on the control socket. */
   public ControlServer serve(NodeFiles files) throws E2dException {
-    return ControlServer.open(files, new RequestHandlers(files, this, null), Limits.DEFAULT);
+    return ControlServer.open(
+        files, new RequestHandlers(files, this, null, AuditLog.NONE), Limits.DEFAULT);
   }
 
   /** Parses and runs a command. */
   public CommandResult<?> ask(List<String> words, Consumer<String> progress) throws CommandFailure {
     try {
       return new CommandRunner(this)
-          .run(CommandParser.parse(CATALOG, words), progress, Optional.empty());
+          .run(
+              CommandParser.parse(CATALOG, words),
+              ClientAudit.ofUnknownCaller(),
+              progress,
+              Optional.empty());
     } catch (E2dException e) {
       throw new CommandFailure(e);
     }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.config.internal.command.Settings;
+import sh.crit.e2d.internal.audit.AuditLog;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.runtime.NodeLog;
@@ -64,7 +65,8 @@ class GogoModesTest {
     files = new NodeFiles(dataDir);
     gogo = new RealGogo(ref);
     server =
-        ControlServer.open(files, new RequestHandlers(files, ref, gogo.gogo()), Limits.DEFAULT);
+        ControlServer.open(
+            files, new RequestHandlers(files, ref, gogo.gogo(), AuditLog.NONE), Limits.DEFAULT);
   }
 
   @AfterEach

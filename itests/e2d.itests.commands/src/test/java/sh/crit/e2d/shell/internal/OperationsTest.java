@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.audit.AuditLog;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.operation.Operation;
@@ -44,7 +45,8 @@ class OperationsTest {
     files = new NodeFiles(dataDir);
     gogo = new RealGogo(ref);
     server =
-        ControlServer.open(files, new RequestHandlers(files, ref, gogo.gogo()), Limits.DEFAULT);
+        ControlServer.open(
+            files, new RequestHandlers(files, ref, gogo.gogo(), AuditLog.NONE), Limits.DEFAULT);
   }
 
   @AfterEach

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.audit.AuditLog;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.snapshot.Snapshots;
@@ -50,7 +51,9 @@ class SnapshotCommandsTest {
     gogo = new RealGogo(services);
     server =
         ControlServer.open(
-            files, new RequestHandlers(files, services, gogo.gogo()), Limits.DEFAULT);
+            files,
+            new RequestHandlers(files, services, gogo.gogo(), AuditLog.NONE),
+            Limits.DEFAULT);
   }
 
   @AfterEach

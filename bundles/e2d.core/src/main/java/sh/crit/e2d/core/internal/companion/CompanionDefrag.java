@@ -21,6 +21,7 @@ import sh.crit.e2d.common.time.MaintenanceWindow;
 import sh.crit.e2d.core.internal.engine.step.PreChangeBackup;
 import sh.crit.e2d.core.internal.operation.OperationWait;
 import sh.crit.e2d.core.internal.restore.StoreBackup;
+import sh.crit.e2d.internal.audit.Auditing;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster;
@@ -242,6 +243,9 @@ public final class CompanionDefrag {
     RollingDefrag pass = new RollingDefrag(parts, speed, cluster, line -> {});
     try {
       pass.run(voter -> isOpen() && isDue(voter), () -> requireHarmless(cluster));
+      if (!pass.begun().isEmpty()) {
+        Auditing.done("defragment the cluster", "the maintenance window is open");
+      }
     } catch (E2dException e) {
       if (e.code() != ErrorCode.REFUSED_FOR_NOW && !pass.begun().isEmpty()) {
         // Count the attempt for all voters, because a failure such as a full disk would repeat on

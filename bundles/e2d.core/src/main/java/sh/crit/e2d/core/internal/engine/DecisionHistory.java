@@ -12,13 +12,15 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.brain.Decision;
 import sh.crit.e2d.brain.Situation;
 import sh.crit.e2d.brain.Step;
+import sh.crit.e2d.internal.audit.AuditEntry;
+import sh.crit.e2d.internal.audit.Auditing;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.node.ExplanationView;
 import sh.crit.e2d.internal.notice.Notice;
 
 /**
- * The engine's recent decisions, without repetitions, for {@code e2d explain} and for the log.
- * Written on the decision thread, and may be read from any thread.
+ * The engine's recent decisions, without repetitions, for {@code e2d explain}, the log and the
+ * audit log. Written on the decision thread, and may be read from any thread.
  */
 final class DecisionHistory {
   /** Uses the engine's logger name, because operators set the level of these lines by that name. */
@@ -39,11 +41,18 @@ final class DecisionHistory {
   private String lastStep = "";
   private long round;
   private boolean served;
+  private Optional<AuditEntry> audited = Optional.empty();
 
   /** Counts a round of the control loop. Records and logs its decision if that has changed. */
   void decided(Instant time, EngineState state) {
     round++;
     Decision decision = state.decision();
+    audited =
+        decision
+            .step()
+            .filter(step -> !isRoutine(step))
+            .map(step -> AuditEntry.ofAction(step.describe(), decision.reason()));
+    audited.ifPresent(Auditing.log()::append);
     if (add(time, decision, () -> FactLines.of(state.seen(), state.atNanos()))) {
       LOG.atInfo()
           .addKeyValue("member", state.seen().self().name())
@@ -62,9 +71,23 @@ final class DecisionHistory {
     }
   }
 
+  /** Whether a step only prepares another one or starts etcd, and so is not audited. */
+  private static boolean isRoutine(Step step) {
+    return step instanceof Step.StartExisting
+        || step instanceof Step.Vote
+        || step instanceof Step.Uncommit
+        || step instanceof Step.Prepare
+        || step instanceof Step.Prove
+        || step instanceof Step.MarkRestored;
+  }
+
   /** Records the outcome of a step. {@code failure} is null if the step succeeded. */
   void ended(String member, Step step, Exception failure) {
     outcome(failure == null ? "done" : EngineErrors.line(failure));
+    audited
+        .map(entry -> failure == null ? entry.done() : entry.failed(failure))
+        .ifPresent(Auditing.log()::append);
+    audited = Optional.empty();
     if (failure != null && !EngineErrors.code(failure).retryable()) {
       LOG.atWarn()
           .addKeyValue("member", member)

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -143,7 +144,7 @@ final class ControlConnection implements AutoCloseable {
 
   void send(Request request) throws IOException {
     request.write(out);
-    out.flush();
+    send(new Frame(Frame.LOGIN, LoginUser.name().getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Sends a frame. May be called from any thread. */

@@ -17,6 +17,7 @@ import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.internal.audit.Auditing;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.notice.CodedWarnings;
 import sh.crit.e2d.internal.notice.WarningCode;
@@ -24,6 +25,8 @@ import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.runtime.NodeLog;
 import sh.crit.e2d.internal.runtime.RecentLog;
 import sh.crit.e2d.internal.runtime.Starting;
+import sh.crit.e2d.launcher.internal.audit.AuditFile;
+import sh.crit.e2d.launcher.internal.audit.NodeAuditLog;
 import sh.crit.e2d.launcher.internal.framework.Assembly;
 import sh.crit.e2d.launcher.internal.framework.AvailablePlugin;
 import sh.crit.e2d.launcher.internal.framework.FeatureReader;
@@ -76,7 +79,8 @@ public final class NodeRun {
   public boolean run(ConfigurationChecker.Checked node, ConfigurationChoice choice)
       throws E2dException, InterruptedException {
     NodeFiles files = node.files();
-    try (ProcessLock lock = ProcessLock.acquire(files)) {
+    try (ProcessLock lock = ProcessLock.acquire(files);
+        NodeAuditLog _ = startAuditing(node)) {
       Mode mode = node.configuration().isCompanion() ? Mode.COMPANION : Mode.NODE;
       String discovery = node.configuration().get(Keys.DISCOVERY_TYPE);
       boolean joins = JoinForecast.isLikely(node.configuration(), files, PROBE_TIMEOUT);
@@ -112,6 +116,13 @@ public final class NodeRun {
           files.e2dPid() + " cannot be deleted: " + e.getMessage(),
           e);
     }
+  }
+
+  private static NodeAuditLog startAuditing(ConfigurationChecker.Checked node) {
+    NodeAuditLog log =
+        new NodeAuditLog(new AuditFile(node.files()), node.configuration().get(Keys.NAME));
+    Auditing.install(log);
+    return log;
   }
 
   private void logStart(ConfigurationChecker.Checked node) {

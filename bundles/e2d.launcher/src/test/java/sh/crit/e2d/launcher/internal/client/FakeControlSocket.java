@@ -95,6 +95,10 @@ public final class FakeControlSocket implements AutoCloseable {
     for (int left = in.readInt(); left > 0; left--) {
       command.add(in.readUTF());
     }
+    if (in.read() != 7) {
+      throw new IOException("the login user is missing");
+    }
+    in.skipNBytes(in.readInt());
     return new Request(mode, json, command);
   }
 

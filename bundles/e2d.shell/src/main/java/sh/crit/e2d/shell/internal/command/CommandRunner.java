@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.commands.AuditRules;
 import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.commands.Declaration;
 import sh.crit.e2d.common.process.JavaInstallation;
@@ -20,14 +21,36 @@ import sh.crit.e2d.spi.command.CommandSpec.Section;
 public record CommandRunner(CommandSource source) {
 
   /**
-   * Runs the command.
+   * Runs the command, and records it in the audit log.
    *
    * @param progress receives progress lines on a separate thread, and may block. It has received
    *     all lines when this method returns, unless the calling thread is interrupted
    * @param download writes to a file on the client's side; see {@link Call}
    */
-  public CommandResult<?> run(Call call, Consumer<String> progress, Optional<OutputStream> download)
+  public CommandResult<?> run(
+      Call call, ClientAudit audit, Consumer<String> progress, Optional<OutputStream> download)
       throws E2dException {
+    if (!AuditRules.isAudited(call)) {
+      return execute(call, progress, download);
+    }
+    return audit.run(
+        call.name(),
+        AuditRules.arguments(source.catalog(), call, this::read),
+        AuditRules.plan(call),
+        () -> execute(call, progress, download));
+  }
+
+  /** Whether a configuration key is known not to be secret. */
+  public boolean isOpenSetting(String key) {
+    return !AuditRules.isSecret(key, this::read).orElse(true);
+  }
+
+  private CommandResult<?> read(Call call) throws E2dException {
+    return execute(call, any -> {}, Optional.empty());
+  }
+
+  private CommandResult<?> execute(
+      Call call, Consumer<String> progress, Optional<OutputStream> download) throws E2dException {
     Declaration command = source.catalog().ofNode(call.name()).orElseThrow(() -> outside(call));
     if (command.ownCluster()
         && source

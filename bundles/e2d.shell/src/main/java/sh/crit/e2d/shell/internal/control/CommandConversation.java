@@ -16,6 +16,7 @@ import sh.crit.e2d.commands.Help;
 import sh.crit.e2d.commands.Request;
 import sh.crit.e2d.common.process.JavaInstallation;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.shell.internal.command.ClientAudit;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
 import sh.crit.e2d.shell.internal.command.CommandRunner;
 import sh.crit.e2d.shell.internal.command.CommandSource;
@@ -30,11 +31,14 @@ public final class CommandConversation implements Conversation {
   private static final Logger LOG = LoggerFactory.getLogger(CommandConversation.class);
 
   private final CommandSource commands;
+  private final ClientAudit audit;
   private final Request request;
   private final FrameWriter frames;
 
-  public CommandConversation(CommandSource commands, Request request, FrameWriter frames) {
+  public CommandConversation(
+      CommandSource commands, ClientAudit audit, Request request, FrameWriter frames) {
     this.commands = commands;
+    this.audit = audit;
     this.request = request;
     this.frames = frames;
   }
@@ -74,7 +78,10 @@ public final class CommandConversation implements Conversation {
     CommandResult<?> answer =
         new CommandRunner(commands)
             .run(
-                call.with(frames.editor()), this::progress, Optional.of(frames.stream(Frame.FILE)));
+                call.with(frames.editor()),
+                audit,
+                this::progress,
+                Optional.of(frames.stream(Frame.FILE)));
     TextLayout screen =
         TextLayout.of(request.terminal().type(), request.terminal().columns())
             .withConfig(call.value("--config"))

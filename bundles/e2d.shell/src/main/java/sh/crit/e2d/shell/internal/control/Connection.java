@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -48,10 +49,11 @@ final class Connection implements AutoCloseable {
     try {
       DataInputStream in = SocketStreams.in(socket);
       Request request = Request.read(in);
+      ClientIdentity client = new ClientIdentity(socket);
       if (deadline.cancel(false)) {
         frames.accept();
         answering = request.mode() != Request.Mode.SHELL;
-        converse(in, opener.open(request, frames));
+        converse(in, opener.open(request, frames, client), client);
       }
     } catch (IOException e) {
       LOG.debug("Client rejected: {}", e.toString());
@@ -61,7 +63,7 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  private void converse(DataInputStream in, Conversation conversation) {
+  private void converse(DataInputStream in, Conversation conversation, ClientIdentity client) {
     Future<?> running;
     try {
       running = threads.submit(() -> run(conversation));
@@ -71,7 +73,7 @@ final class Connection implements AutoCloseable {
     }
     try {
       while (socket.isOpen()) {
-        receive(in, conversation);
+        receive(in, conversation, client);
       }
     } catch (IOException e) {
       LOG.debug("Client has disconnected: {}", e.toString());
@@ -102,9 +104,11 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  private void receive(DataInputStream in, Conversation conversation) throws IOException {
+  private void receive(DataInputStream in, Conversation conversation, ClientIdentity client)
+      throws IOException {
     Frame frame = Frame.read(in, LARGEST_FRAME);
     switch (frame.kind()) {
+      case Frame.LOGIN -> client.loggedInAs(new String(frame.content(), StandardCharsets.UTF_8));
       case Frame.INPUT -> conversation.keyboard(frame.content());
       case Frame.EDIT -> frames.editor().answered(frame.words());
       case Frame.WINDOW -> {

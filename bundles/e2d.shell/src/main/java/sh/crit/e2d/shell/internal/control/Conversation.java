@@ -1,7 +1,9 @@
 package sh.crit.e2d.shell.internal.control;
 
 import java.io.IOException;
+import java.util.function.Supplier;
 import sh.crit.e2d.commands.Request;
+import sh.crit.e2d.internal.audit.Caller;
 
 /**
  * Serves one client.
@@ -33,6 +35,7 @@ public interface Conversation {
   @FunctionalInterface
   interface Opener {
     /** Creates the conversation for a request. Must not block, unlike {@link Conversation#run}. */
-    Conversation open(Request request, FrameWriter frames) throws IOException;
+    Conversation open(Request request, FrameWriter frames, Supplier<Caller> caller)
+        throws IOException;
   }
 }

@@ -28,6 +28,7 @@ import org.osgi.service.component.annotations.Reference;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.commands.CommandParser;
 import sh.crit.e2d.commands.Help;
+import sh.crit.e2d.shell.internal.command.ClientAudit;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
 import sh.crit.e2d.shell.internal.command.CommandRunner;
 import sh.crit.e2d.shell.internal.command.CommandSource;
@@ -56,6 +57,9 @@ public final class GogoCommands {
 
   /** The session variable that holds the {@link Call.Editor} of the session's client. */
   public static final String EDITOR = ".e2d.editor";
+
+  /** The session variable that holds the {@link ClientAudit} of the session's client. */
+  public static final String AUDIT = ".e2d.audit";
 
   /** The session variable for the line reader. It is set only in interactive sessions. */
   private static final String LINE_READER = ".reader";
@@ -114,6 +118,12 @@ public final class GogoCommands {
     functions.put("help", help);
     functions.putIfAbsent(SCOPE, commandLine(source, help));
     return functions;
+  }
+
+  /** Whether a name of the form {@code SCOPE:NAME} is one of the {@link #functions}. */
+  public static boolean isOwn(CommandSource source, String name) {
+    return name.startsWith(SCOPE + ":")
+        && functions(source, Map::of).containsKey(name.substring(SCOPE.length() + 1));
   }
 
   /**
@@ -178,6 +188,9 @@ public final class GogoCommands {
           new CommandRunner(source)
               .run(
                   withEditor(call, session),
+                  session.get(AUDIT) instanceof ClientAudit audit
+                      ? audit
+                      : ClientAudit.ofUnknownCaller(),
                   line -> beside.println(TextLayout.clean(line)),
                   Optional.empty());
       if (result.value() instanceof EndlessAnswer feed) {

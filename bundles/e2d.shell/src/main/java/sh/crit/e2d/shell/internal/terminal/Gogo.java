@@ -23,9 +23,9 @@ public record Gogo(CommandProcessorImpl processor, ThreadIO threadIo, Runnable b
   private static final String SCOPES = "e2d:gogo:*";
 
   /** A new session, which the caller must close. */
-  CommandSession session(InputStream in, PrintStream out, PrintStream err) {
+  CommandSession session(GogoAudit audit, InputStream in, PrintStream out, PrintStream err) {
     builtins.run();
-    CommandSession session = new LastingSession(processor, in, out, err);
+    CommandSession session = new LastingSession(processor, audit, in, out, err);
     session.put("SCOPE", SCOPES);
     if (session.get(GogoCommands.FRAMEWORK_LOG) instanceof Function log) {
       Function withHint =

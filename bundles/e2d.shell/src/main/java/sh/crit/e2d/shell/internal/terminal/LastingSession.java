@@ -19,6 +19,7 @@ import org.apache.felix.gogo.jline.Shell;
 import org.apache.felix.gogo.runtime.CommandProcessorImpl;
 import org.apache.felix.gogo.runtime.CommandSessionImpl;
 import org.apache.felix.service.command.Function;
+import sh.crit.e2d.shell.internal.gogo.GogoCommands;
 
 /**
  * A Gogo session that survives Ctrl-C. Gogo wraps the streams of a session in the JDK's channels,
@@ -27,8 +28,16 @@ import org.apache.felix.service.command.Function;
  * here ignore interrupts, and closing them does nothing.
  */
 final class LastingSession extends CommandSessionImpl {
-  LastingSession(CommandProcessorImpl processor, InputStream in, PrintStream out, PrintStream err) {
+  private final GogoAudit audit;
+
+  LastingSession(
+      CommandProcessorImpl processor,
+      GogoAudit audit,
+      InputStream in,
+      PrintStream out,
+      PrintStream err) {
     super(processor, in, out, err);
+    this.audit = audit;
     // Filter standard error to reword Gogo's messages. Gogo prints errors within a pipe and errors
     // of its own commands there, instead of throwing them.
     channels =
@@ -50,17 +59,23 @@ final class LastingSession extends CommandSessionImpl {
 
   @Override
   public Object get(String name) {
+    if (GogoCommands.AUDIT.equals(name)) {
+      return audit.audit();
+    }
     Object found = super.get(name);
     if (name == null || !name.contains(":") || !(found instanceof Function command)) {
       return found;
     }
     boolean updates = command.equals(super.get("felix:update"));
-    return Redirections.of(updates ? new BundleUpdate(command) : command);
+    return Redirections.of(
+        audit.command(this, name, updates ? new BundleUpdate(command) : command));
   }
 
   @Override
   public Object invoke(Object target, String name, List<Object> arguments) throws Exception {
-    return Redirections.ofMethod(this, () -> super.invoke(callable(target), name, arguments));
+    return Redirections.ofMethod(
+        this,
+        () -> audit.method(target, name, () -> super.invoke(callable(target), name, arguments)));
   }
 
   /**

@@ -13,7 +13,9 @@ import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Function;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
+import sh.crit.e2d.shell.internal.command.ClientAudit;
 import sh.crit.e2d.shell.internal.command.CommandFailure;
+import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.control.Conversation;
 import sh.crit.e2d.shell.internal.control.FrameWriter;
 import sh.crit.e2d.shell.internal.gogo.GogoCommands;
@@ -27,6 +29,7 @@ import sh.crit.e2d.spi.command.CommandResult;
 public final class LineConversation implements Conversation {
 
   private final Gogo gogo;
+  private final GogoAudit audit;
   private final Request request;
   private final FrameWriter frames;
   private boolean ended;
@@ -36,8 +39,10 @@ public final class LineConversation implements Conversation {
    *
    * @param frames sends the output of the lines and the exit code to the client
    */
-  public LineConversation(Gogo gogo, Request request, FrameWriter frames) {
+  public LineConversation(
+      Gogo gogo, CommandSource commands, ClientAudit audit, Request request, FrameWriter frames) {
     this.gogo = gogo;
+    this.audit = new GogoAudit(commands, audit);
     this.request = request;
     this.frames = frames;
   }
@@ -48,7 +53,7 @@ public final class LineConversation implements Conversation {
     PrintStream err = printer(Frame.ERROR);
     try (RemoteTerminal terminal =
             new RemoteTerminal(request.terminal(), frames.stream(Frame.OUTPUT));
-        CommandSession session = gogo.session(InputStream.nullInputStream(), out, err)) {
+        CommandSession session = gogo.session(audit, InputStream.nullInputStream(), out, err)) {
       session.put(Shell.VAR_TERMINAL, terminal);
       session.put("TERM", request.terminal().type());
       session.put("COLUMNS", request.terminal().columns());

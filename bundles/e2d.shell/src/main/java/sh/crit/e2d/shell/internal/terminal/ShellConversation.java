@@ -20,6 +20,7 @@ import sh.crit.e2d.commands.TerminalInfo;
 import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.shell.internal.command.ClientAudit;
 import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.shell.internal.control.Conversation;
 import sh.crit.e2d.shell.internal.control.FrameWriter;
@@ -45,6 +46,7 @@ public final class ShellConversation implements Conversation {
       "e2d shell: help lists the commands, Tab completes them, exit or Ctrl-D leaves.";
 
   private final Gogo gogo;
+  private final GogoAudit audit;
   private final NodeFiles files;
   private final CommandSource commands;
   private final Call.Editor editor;
@@ -58,9 +60,15 @@ public final class ShellConversation implements Conversation {
    * @param files the node's files, which include the shell's history
    */
   public ShellConversation(
-      Gogo gogo, NodeFiles files, CommandSource commands, TerminalInfo info, FrameWriter frames)
+      Gogo gogo,
+      NodeFiles files,
+      CommandSource commands,
+      ClientAudit audit,
+      TerminalInfo info,
+      FrameWriter frames)
       throws IOException {
     this.gogo = gogo;
+    this.audit = new GogoAudit(commands, audit);
     this.files = files;
     this.commands = commands;
     this.editor = frames.editor();
@@ -74,7 +82,7 @@ public final class ShellConversation implements Conversation {
     ExecutorService asking =
         Executors.newSingleThreadExecutor(DaemonThreads.named("e2d-shell-prompt"));
     try (terminal;
-        CommandSession opened = gogo.session(terminal.input(), printer, printer)) {
+        CommandSession opened = gogo.session(audit, terminal.input(), printer, printer)) {
       session = opened;
       prepare(opened, new PromptText(commands::nodeService, asking));
       terminal.writer().println(GREETING);

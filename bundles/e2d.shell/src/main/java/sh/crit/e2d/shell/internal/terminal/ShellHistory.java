@@ -2,13 +2,10 @@ package sh.crit.e2d.shell.internal.terminal;
 
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jline.reader.impl.history.DefaultHistory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.commands.CommandParser;
-import sh.crit.e2d.common.json.ViewJson;
 import sh.crit.e2d.shell.internal.command.CommandRunner;
 import sh.crit.e2d.shell.internal.command.CommandSource;
 import sh.crit.e2d.spi.command.Call;
@@ -68,22 +65,11 @@ final class ShellHistory extends DefaultHistory {
       List<String> pairs = call.arguments();
       boolean noSecret = call.name().equals("config set") && pairs.size() % 2 == 0;
       for (int i = 0; noSecret && i < pairs.size(); i += 2) {
-        noSecret = isNotSecret(pairs.get(i));
+        noSecret = new CommandRunner(commands).isOpenSetting(pairs.get(i));
       }
       return noSecret;
     } catch (E2dException e) {
       return false;
     }
-  }
-
-  /**
-   * Whether a configuration key is known not to be secret. Runs {@code config get}, because only
-   * the configuration bundle knows the keys. That command throws for an unknown key.
-   */
-  private boolean isNotSecret(String key) throws E2dException {
-    Call get = new Call("config get", List.of(key), Map.of());
-    return new CommandRunner(commands).run(get, any -> {}, Optional.empty()).value()
-            instanceof Record row
-        && Boolean.FALSE.equals(ViewJson.fields(row).get("secret"));
   }
 }

@@ -5,6 +5,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.audit.Auditing;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 import sh.crit.e2d.internal.operation.PreparedOperation;
@@ -200,7 +201,10 @@ public final class CatchUp {
         behind,
         role.source());
     try {
-      restore.action().run();
+      Auditing.run(
+          "reinitialize the standby from backup " + offer.id(),
+          "it is " + behind + " revisions behind",
+          restore.action());
     } finally {
       startCooldown();
     }

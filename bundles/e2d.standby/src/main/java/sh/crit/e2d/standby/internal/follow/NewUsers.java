@@ -4,6 +4,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.audit.Auditing;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 import sh.crit.e2d.internal.operation.PreparedOperation;
 import sh.crit.e2d.internal.snapshot.Backups;
@@ -51,7 +52,10 @@ public record NewUsers(StandbyParts parts, ClusterRole role) {
     PreparedOperation restore =
         parts.node().restore(offer.id(), () -> parts.restores().reserve(state));
     LOG.warn("this standby is reinitializing from {}, to get the primary's users", role.source());
-    restore.action().run();
+    Auditing.run(
+        "reinitialize the standby from backup " + offer.id(),
+        "the primary's users have changed",
+        restore.action());
   }
 
   private Optional<String> objection(long position, Backups.Offer offer) throws E2dException {

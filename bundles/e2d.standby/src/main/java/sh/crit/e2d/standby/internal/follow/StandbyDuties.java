@@ -10,6 +10,7 @@ import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.waiting.WaitingState;
+import sh.crit.e2d.internal.audit.Auditing;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.operation.PreparedOperation;
@@ -408,7 +409,10 @@ public final class StandbyDuties {
       triedBackup = withoutChanges;
       triedRevision = offer.revision();
       LOG.warn("this standby is reinitializing from the newest backup of {}", source);
-      restore.action().run();
+      Auditing.run(
+          "reinitialize the standby from backup " + offer.id(),
+          "it cannot continue from its position",
+          restore.action());
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.audit.Auditing;
 import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.internal.etcd.client.EtcdStandby.State;
 import sh.crit.e2d.internal.standby.StandbyView;
@@ -174,6 +175,7 @@ public final class PrimaryDuties {
   private boolean fence(State state, Succession record) throws E2dException {
     if (record.stops(supersedes()) && !state.fences().contains(record.id())) {
       parts.etcd().fence(node.clientUrl(), record.id());
+      Auditing.done("fence the cluster", "a standby takes over");
       LOG.warn("this cluster no longer accepts writes, because of {}", record.other());
       node.wake();
       return true;
@@ -181,6 +183,7 @@ public final class PrimaryDuties {
     for (long fence : state.fences()) {
       if (record.withdrawn().contains(fence) || fence == supersedes()) {
         parts.etcd().lift(node.clientUrl(), fence);
+        Auditing.done("lift the fence", "the failover no longer applies");
         LOG.info("this cluster is no longer fenced, because the failover no longer applies");
         node.wake();
         return true;

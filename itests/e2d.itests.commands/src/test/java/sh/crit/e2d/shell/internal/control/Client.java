@@ -41,6 +41,13 @@ public final class Client implements AutoCloseable {
 
   public void command(String terminal, int columns, boolean json, String... arguments)
       throws IOException {
+    request(terminal, columns, json, arguments);
+    login();
+  }
+
+  /** Sends a command without the login user, as e2d 1 does. */
+  public void request(String terminal, int columns, boolean json, String... arguments)
+      throws IOException {
     header("command", terminal, columns, 0);
     out.writeBoolean(json);
     out.writeInt(arguments.length);
@@ -53,6 +60,16 @@ public final class Client implements AutoCloseable {
     header("gogo", "dumb", 0, 0);
     out.writeBoolean(json);
     out.writeUTF(line);
+    login();
+  }
+
+  /** Says that alice has logged in. The server may have answered and closed already. */
+  public void login() throws IOException {
+    try {
+      raw("\7\0\0\0\5alice".getBytes(StandardCharsets.US_ASCII));
+    } catch (IOException e) {
+      socket.shutdownOutput();
+    }
   }
 
   /** Sends the header at once: a server that rejects its first fields closes before the others. */

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,12 +23,15 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.commands.Frame;
 import sh.crit.e2d.commands.Request;
+import sh.crit.e2d.internal.audit.AuditLog;
+import sh.crit.e2d.internal.audit.Caller;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.Plugins;
 import sh.crit.e2d.shell.internal.FakeCommands;
 import sh.crit.e2d.shell.internal.FakeNodeService;
 import sh.crit.e2d.shell.internal.SampleViews;
+import sh.crit.e2d.shell.internal.command.ClientAudit;
 import sh.crit.e2d.shell.internal.command.Json;
 
 @Timeout(60)
@@ -54,8 +58,9 @@ class ControlServerTest {
     server.close();
   }
 
-  private Conversation conversation(Request request, FrameWriter frames) {
-    return new CommandConversation(services, request, frames);
+  private Conversation conversation(Request request, FrameWriter frames, Supplier<Caller> caller) {
+    return new CommandConversation(
+        services, new ClientAudit(AuditLog.NONE, caller), request, frames);
   }
 
   @Test

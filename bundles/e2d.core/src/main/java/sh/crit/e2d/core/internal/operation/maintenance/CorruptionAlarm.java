@@ -15,6 +15,7 @@ import sh.crit.e2d.brain.ClusterSpec;
 import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.operation.CurrentCluster;
 import sh.crit.e2d.core.internal.operation.member.NodeControl;
+import sh.crit.e2d.internal.audit.Auditing;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.KeysHash;
@@ -126,6 +127,7 @@ public final class CorruptionAlarm {
             .collect(Collectors.joining(" against "));
     if (versions.size() == 1) {
       control.client().disarmCorruption(cluster.endpoints(), DEADLINE);
+      Auditing.done("disarm the alarm CORRUPT", sides + " have the same keys");
       LOG.warn("etcd's alarm CORRUPT is disarmed, because {} have the same keys", sides);
     } else {
       compared = voters;

@@ -11,6 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.operation.CurrentCluster;
 import sh.crit.e2d.core.internal.operation.member.NodeControl;
+import sh.crit.e2d.internal.audit.Auditing;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 
@@ -68,6 +69,7 @@ final class SpaceAlarm {
       parts.cluster().acceptWrites(cluster.endpoints(), DEADLINE);
       liftedNanos = Optional.of(now);
       LOG.info("the database has free space again, so etcd accepts writes");
+      Auditing.done("disarm the alarm NOSPACE", "the database has free space again");
     } else if (countedNanos.filter(at -> now - at < COUNT_NANOS).isEmpty()) {
       // Disarm the alarm to make etcd recount its free pages. etcd counts the pages of deleted keys
       // only at its next write, and disarming is a write. If the database is still full, the next

@@ -20,6 +20,7 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.operation.CurrentCluster;
 import sh.crit.e2d.core.internal.operation.member.MemberTurnover;
 import sh.crit.e2d.core.internal.operation.member.NodeControl;
+import sh.crit.e2d.internal.audit.Auditing;
 import sh.crit.e2d.internal.cluster.MachineInfo;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.NodeInfo;
@@ -331,6 +332,7 @@ public final class SpaceMaintenance implements CodedWarnings {
       String done =
           defragmentation.run(full, line -> attemptNanos = Optional.of(parts.scheduler().nanos()));
       LOG.info("defragmented the database of this member: {}", done);
+      Auditing.done("defragment the database", done);
       obstacle = Optional.empty();
     } catch (E2dException e) {
       if (e.code() == ErrorCode.REFUSED_FOR_NOW) {

@@ -12,6 +12,7 @@ import sh.crit.e2d.core.internal.engine.Engine;
 import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.operation.OperationService;
+import sh.crit.e2d.internal.audit.Auditing;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.etcd.process.BinaryManager;
 import sh.crit.e2d.internal.notice.Notice;
@@ -152,6 +153,7 @@ public final class ConfigReconciler {
     try {
       LOG.info(
           "{}: {}", pendingRestart, String.join("; ", operations.applyConfiguration().effects()));
+      Auditing.done("restart etcd", "its configuration has changed");
       waiting = List.of();
     } catch (E2dException e) {
       refusedNanos = Optional.of(parts.scheduler().nanos());

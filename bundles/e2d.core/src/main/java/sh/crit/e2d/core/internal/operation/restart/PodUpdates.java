@@ -15,6 +15,7 @@ import sh.crit.e2d.core.internal.engine.EngineParts;
 import sh.crit.e2d.core.internal.engine.step.ClusterChangeLock;
 import sh.crit.e2d.core.internal.engine.step.ClusterChangeLock.Lease;
 import sh.crit.e2d.core.internal.operation.member.NodeControl;
+import sh.crit.e2d.internal.audit.Auditing;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.Member;
 import sh.crit.e2d.internal.cluster.PodSet;
@@ -176,6 +177,7 @@ public final class PodUpdates {
             : lock.whileHeld(
                 urls(plan.staying()), plan.self(), verb + pod, ClusterChangeLock.A_CHANGE, work);
     done.forEach(line -> LOG.info("{}", line));
+    done.forEach(line -> Auditing.done(verb + pod, line));
   }
 
   private List<String> retire(Rollout plan, Member member, Lease lease) throws E2dException {

@@ -1,0 +1,2 @@
+/** Writes and reads the audit log. */
+package sh.crit.e2d.launcher.internal.audit;
