@@ -50,6 +50,8 @@ public record AuditEntry(
     /** The command has only shown its plan. */
     PLANNED,
     DONE,
+    /** The command has printed its answer, which reports problems, such as gaps in a history. */
+    INCOMPLETE,
     FAILED
   }
 
@@ -137,6 +139,10 @@ public record AuditEntry(
 
   public AuditEntry exited(int exitCode) {
     return end(exitCode == 0 ? Progress.DONE : Progress.FAILED, plan, "");
+  }
+
+  public AuditEntry incomplete() {
+    return end(Progress.INCOMPLETE, plan, "");
   }
 
   public AuditEntry planned(String planId) {

@@ -42,8 +42,11 @@ public record ClientAudit(AuditLog log, Supplier<Caller> caller) {
   }
 
   private static AuditEntry ended(AuditEntry entry, CommandResult<?> result) {
-    return result.value() instanceof OperationView view && !view.done()
-        ? entry.planned(view.planId())
-        : entry.exited(result.exitCode());
+    if (result.value() instanceof OperationView view && !view.done()) {
+      return result.exitCode() == 0
+          ? entry.planned(view.planId())
+          : entry.exited(result.exitCode());
+    }
+    return result.exitCode() == 0 ? entry.done() : entry.incomplete();
   }
 }
