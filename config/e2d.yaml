@@ -44,7 +44,7 @@ listen:
   # Serves the status page over TLS to users with a certificate or token. Default: disabled (live).
 #  page: 0.0.0.0:7982
 
-# PEM files. Create the CA with "e2d certs init". The node uses it to secure gossip, encrypt backups and
+# PEM files. Create the CA with "e2d certs init". The node uses it to secure gossip and
 # issue etcd's certificates.
 #tls:
 #  caCert: /etc/e2d/pki/ca.crt
@@ -94,6 +94,9 @@ listen:
 #  drillInterval: 24h
   # none, gzip or zstd.
 #  compression: none
+  # Encrypts backups with the first key in this file. Create it with "e2d keys generate".
+#  keyFile: /etc/e2d/pki/backup.key
+  # Without keyFile, encrypts backups with a key derived from tls.caKey.
 #  encryption: true
   # Whether to compress encrypted backups. Their sizes can then leak information about the content.
 #  compressEncrypted: false

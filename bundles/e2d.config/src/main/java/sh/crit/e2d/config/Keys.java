@@ -214,8 +214,7 @@ public final class Keys {
           .effect(Effect.RESTART)
           .property("caKey", Pid.CERTIFICATES, Pid.GOSSIP, Pid.SNAPSHOT, Pid.WEB)
           .means(
-              "CA private key file. The gossip and backup encryption keys are derived from"
-                  + " it.");
+              "CA private key file. The gossip key is derived from it, and so is the backup key without `snapshot.keyFile`.");
 
   public static final Key<Optional<Path>> SERVER_CERT =
       key("tls.serverCert", "E2D_SERVER_CERT", Syntax.<Optional<Path>>dependent(TEXT))
@@ -517,7 +516,14 @@ public final class Keys {
           .defaultInWords("[remembered](behaviour.md#what-a-node-remembers), or else `false`")
           .inAlpha()
           .property("encryption", Pid.SNAPSHOT)
-          .means("Encrypts backups with a key derived from `tls.caKey`.");
+          .means(
+              "Encrypts backups with `snapshot.keyFile`, or else with a key derived from `tls.caKey`.");
+
+  public static final Key<Optional<Path>> SNAPSHOT_KEY_FILE =
+      key("snapshot.keyFile", "E2D_SNAPSHOT_KEY_FILE", Syntax.<Optional<Path>>dependent(TEXT))
+          .property("keyFile", Pid.SNAPSHOT)
+          .means(
+              "File with one [backup key](../operate/backups.md#the-backup-key) per line. The first encrypts, and all decrypt. It turns `snapshot.encryption` on.");
 
   public static final Key<Boolean> COMPRESS_ENCRYPTED =
       key("snapshot.compressEncrypted", "E2D_SNAPSHOT_COMPRESS_ENCRYPTED", Syntax.BOOLEAN)
@@ -534,7 +540,7 @@ public final class Keys {
           .property("format", Pid.SNAPSHOT)
           .means(
               "`sealed`, or `e2d` for backups that [criticalstack/e2d](#v1alpha1) can"
-                  + " restore. `e2d` requires compression `none` or `gzip`.");
+                  + " restore. `e2d` requires compression `none` or `gzip`, and encrypts only with `tls.caKey`.");
 
   public static final Key<Duration> KEEP_CHANGES =
       key("snapshot.keep.changes", "E2D_SNAPSHOT_KEEP_CHANGES", Syntax.<Duration>dependent(LITERAL))

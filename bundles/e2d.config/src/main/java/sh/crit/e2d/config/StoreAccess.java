@@ -1,5 +1,10 @@
 package sh.crit.e2d.config;
 
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.files.SavedText;
 import sh.crit.e2d.config.internal.EnvironmentReader;
 import sh.crit.e2d.config.internal.model.ConfigAdminProperties;
 import sh.crit.e2d.config.internal.model.Draft;
@@ -24,14 +30,14 @@ import sh.crit.e2d.config.internal.values.ProvidedTypes;
  *
  * @param source the configuration
  * @param url overrides {@code snapshot.file}
- * @param key a private key file that overrides {@code tls.caKey}. If it is present, the backups
- *     must be encrypted
+ * @param key overrides {@code tls.caKey} if it is a PEM file, and otherwise {@code
+ *     snapshot.keyFile}. If it is present, the backups must be encrypted
  */
 public record StoreAccess(ConfigurationSource source, Optional<String> url, Optional<Path> key) {
 
   private static final Pattern NEEDED =
       Pattern.compile(
-          "snapshot\\.(file|encryption|s3\\..*)|tls\\.caKey|plugins\\..*|etcd\\.(binary|flags)");
+          "snapshot\\.(file|encryption|keyFile|s3\\..*)|tls\\.caKey|plugins\\..*|etcd\\.(binary|flags)");
 
   /**
    * Returns the properties for Config Admin, by PID.
@@ -46,8 +52,7 @@ public record StoreAccess(ConfigurationSource source, Optional<String> url, Opti
     ConfigurationLoader.readSource(source, draft, problems);
     new EnvironmentReader(environment, draft, problems).read();
     url.ifPresent(text -> set(draft, Keys.SNAPSHOT_FILE, "--url", text));
-    key.ifPresent(file -> set(draft, Keys.CA_KEY, "--key", file.toString()));
-    key.ifPresent(file -> set(draft, Keys.SNAPSHOT_ENCRYPTION, "--key", "true"));
+    key.ifPresent(file -> setKey(draft, file));
     draft.values().keySet().stream()
         .filter(each -> !NEEDED.matcher(each.fullName()).matches())
         .forEach(draft::remove);
@@ -69,6 +74,30 @@ public record StoreAccess(ConfigurationSource source, Optional<String> url, Opti
     Map<String, Map<String, Object>> all = new LinkedHashMap<>(plugins.properties(read));
     all.putAll(ConfigAdminProperties.ofStore(read));
     return all;
+  }
+
+  /**
+   * Sets the key. The configured key of the other kind stays only if its file is readable, because
+   * it may have been lost with its machine.
+   */
+  private static void setKey(Draft draft, Path file) {
+    for (Key<?> each : List.of(Keys.CA_KEY, Keys.SNAPSHOT_KEY_FILE)) {
+      if (draft.scalar(each).filter(path -> new File(path.text()).canRead()).isEmpty()) {
+        draft.remove(each);
+      }
+    }
+    set(draft, isPem(file) ? Keys.CA_KEY : Keys.SNAPSHOT_KEY_FILE, "--key", file.toString());
+    set(draft, Keys.SNAPSHOT_ENCRYPTION, "--key", "true");
+  }
+
+  private static boolean isPem(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] start = SavedText.withoutMark(in.readNBytes(1 << 16));
+      return new String(start, StandardCharsets.ISO_8859_1).contains("-----BEGIN");
+    } catch (IOException e) {
+      // The check of snapshot.keyFile reports the unreadable file.
+      return false;
+    }
   }
 
   private static void set(Draft draft, Key<?> key, String flag, String text) {

@@ -147,6 +147,7 @@ class PidPropertiesTest {
                 "companionOf",
                 "saveFiles",
                 "extraPaths",
+                "keyFile",
                 "caKey",
                 "dataDir",
                 "clientUrl"));

@@ -180,8 +180,8 @@ class RefusalTest {
             + " role; write arn:aws:iam::ACCOUNT:role/NAME, 12 digits",
         "snapshot: {s3: {roleSessionName: a b}} | 1: snapshot.s3.roleSessionName: a b"
             + " is not a valid session name; use 2 to 64 letters, digits and _+=,.@-",
-        "snapshot: {encryption: true} | 1: snapshot.encryption: true needs caKey, which the"
-            + " encryption key is derived from; set caCert and caKey",
+        "snapshot: {encryption: true} | 1: snapshot.encryption: true needs a key; set snapshot.keyFile"
+            + " to a file from e2d keys generate, or set caKey",
         "snapshot: {file: 'file://a/b'} | 1: snapshot.file: file://a/b is not an absolute path;"
             + " write file:/// and the path",
         "snapshot: {file: 'file:///'} | 1: snapshot.file: file:/// has no file name; write"

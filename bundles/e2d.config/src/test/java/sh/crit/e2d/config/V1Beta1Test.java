@@ -132,7 +132,7 @@ class V1Beta1Test {
         "cluster: {size: 3}  | standard input:2: cluster.size: 3 needs a way to find peers; set"
             + " discovery.initialPeers or discovery.type",
         "snapshot: {encryption: true} | standard input:2: snapshot.encryption: true needs"
-            + " tls.caKey, which the encryption key is derived from; set tls.caCert and tls.caKey",
+            + " a key; set snapshot.keyFile to a file from e2d keys generate, or set tls.caKey",
         "listen: {peer: ':2379'} | standard input:2: listen.peer: has the port 2379 of"
             + " listen.client on the same host; choose another port",
         "cluster: {healthCheckInterval: 2s, healthCheckTimeout: 1s} | standard input:2:"

@@ -16,23 +16,16 @@ import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.crypto.internal.seal.E2dOpeningStream;
 import sh.crit.e2d.crypto.internal.seal.E2dSealingStream;
 import sh.crit.e2d.crypto.internal.seal.OpeningStream;
-import sh.crit.e2d.crypto.internal.seal.SealingKey;
 import sh.crit.e2d.crypto.internal.seal.SealingStream;
+import sh.crit.e2d.internal.crypto.BackupKey;
 import sh.crit.e2d.internal.crypto.ClusterKeys;
 import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 import sh.crit.e2d.internal.crypto.OpenedInputStream;
-import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
 
-/**
- * Encrypts and decrypts backups in the supported formats, with keys derived from the CA key. The
- * purpose strings for key derivation must never change, because stored backups depend on them.
- */
+/** Encrypts and decrypts backups in the supported formats. */
 @Component(service = SnapshotCipher.class)
 public final class StreamingSnapshotCipher implements SnapshotCipher {
-  private static final String ID_PURPOSE = "snapshot-key-id";
-  private static final String SECRET_PURPOSE = "snapshot";
-
   private final ClusterKeys keys;
   private final SecureRandom random = new SecureRandom();
 
@@ -48,24 +41,22 @@ public final class StreamingSnapshotCipher implements SnapshotCipher {
   }
 
   @Override
-  public String keyId(Path caKey) throws E2dException {
-    return key(caKey).name();
+  public List<BackupKey> keysOf(Path caKey) throws E2dException {
+    List<byte[]> ids = keys.deriveAll(caKey, BackupKey.ID_PURPOSE, BackupKey.ID_BYTES);
+    List<byte[]> secrets = keys.deriveAll(caKey, BackupKey.SECRET_PURPOSE, BackupKey.SECRET_BYTES);
+    return IntStream.range(0, Math.min(ids.size(), secrets.size()))
+        .mapToObj(i -> new BackupKey(ids.get(i), secrets.get(i)))
+        .toList();
   }
 
   @Override
-  public List<String> keyIds(Path caKey) throws E2dException {
-    return all(caKey).stream().map(SealingKey::name).toList();
+  public FinishingOutputStream seal(BackupKey key, OutputStream to) throws IOException {
+    return new SealingStream(key, draw(SealingStream.saltBytes()), false, to);
   }
 
   @Override
-  public FinishingOutputStream seal(Path caKey, OutputStream to) throws E2dException, IOException {
-    return new SealingStream(key(caKey), draw(SealingStream.saltBytes()), false, to);
-  }
-
-  @Override
-  public FinishingOutputStream sealPadded(Path caKey, OutputStream to)
-      throws E2dException, IOException {
-    return new SealingStream(key(caKey), draw(SealingStream.saltBytes()), true, to);
+  public FinishingOutputStream sealPadded(BackupKey key, OutputStream to) throws IOException {
+    return new SealingStream(key, draw(SealingStream.saltBytes()), true, to);
   }
 
   @Override
@@ -75,26 +66,15 @@ public final class StreamingSnapshotCipher implements SnapshotCipher {
   }
 
   @Override
-  public OpenedInputStream open(SealFormat format, Path caKey, String object, InputStream sealed)
+  public OpenedInputStream open(List<BackupKey> candidates, String object, InputStream sealed)
+      throws IOException {
+    return new OpeningStream(candidates, object, sealed);
+  }
+
+  @Override
+  public OpenedInputStream openE2d(Path caKey, String object, InputStream sealed)
       throws E2dException, IOException {
-    return switch (format) {
-      case SEALED -> new OpeningStream(all(caKey), object, sealed);
-      case E2D -> new E2dOpeningStream(E2dKey.of(caKey), keyId(caKey), object, sealed);
-    };
-  }
-
-  private SealingKey key(Path caKey) throws E2dException {
-    return new SealingKey(
-        keys.derive(caKey, ID_PURPOSE, SealingKey.ID_BYTES),
-        keys.derive(caKey, SECRET_PURPOSE, SealingKey.SECRET_BYTES));
-  }
-
-  private List<SealingKey> all(Path caKey) throws E2dException {
-    List<byte[]> ids = keys.deriveAll(caKey, ID_PURPOSE, SealingKey.ID_BYTES);
-    List<byte[]> secrets = keys.deriveAll(caKey, SECRET_PURPOSE, SealingKey.SECRET_BYTES);
-    return IntStream.range(0, Math.min(ids.size(), secrets.size()))
-        .mapToObj(i -> new SealingKey(ids.get(i), secrets.get(i)))
-        .toList();
+    return new E2dOpeningStream(E2dKey.of(caKey), keysOf(caKey).getFirst().id(), object, sealed);
   }
 
   private byte[] draw(int length) {

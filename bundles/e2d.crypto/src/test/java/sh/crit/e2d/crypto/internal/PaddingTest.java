@@ -23,7 +23,7 @@ class PaddingTest {
 
   private static byte[] seal(byte[] content) throws Exception {
     ByteArrayOutputStream to = new ByteArrayOutputStream();
-    try (FinishingOutputStream stream = Sealing.CIPHER.sealPadded(Sealing.RSA, to)) {
+    try (FinishingOutputStream stream = Sealing.CIPHER.sealPadded(Sealing.key(Sealing.RSA), to)) {
       stream.write(content);
       stream.finish();
     }

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.BackupKey;
 import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
@@ -52,8 +53,7 @@ class SealTest {
     byte[] sealed = Sealing.seal(SealFormat.SEALED, SampleKeys.file(one), plain);
 
     assertArrayEquals(plain, Sealing.open(SealFormat.SEALED, SampleKeys.file(other), sealed));
-    assertEquals(
-        Sealing.CIPHER.keyId(SampleKeys.file(one)), Sealing.CIPHER.keyId(SampleKeys.file(other)));
+    assertEquals(Sealing.key(SampleKeys.file(one)).id(), Sealing.key(SampleKeys.file(other)).id());
   }
 
   @Test
@@ -85,8 +85,8 @@ class SealTest {
 
     assertArrayEquals(plain, Sealing.open(SealFormat.SEALED, both, sealed));
     assertEquals(
-        List.of(Sealing.CIPHER.keyId(present), Sealing.CIPHER.keyId(previous)),
-        Sealing.CIPHER.keyIds(both));
+        List.of(Sealing.key(present).id(), Sealing.key(previous).id()),
+        Sealing.CIPHER.keysOf(both).stream().map(BackupKey::id).toList());
     byte[] next = Sealing.seal(SealFormat.SEALED, both, plain);
     assertArrayEquals(plain, Sealing.open(SealFormat.SEALED, present, next));
   }
@@ -104,10 +104,10 @@ class SealTest {
     assertEquals(
         Sealing.NAME
             + " was encrypted with the key "
-            + Sealing.CIPHER.keyId(Sealing.RSA)
-            + ", and caKey is the key "
-            + Sealing.CIPHER.keyId(other)
-            + "; set caKey to the CA key of the cluster that wrote it",
+            + Sealing.key(Sealing.RSA).id()
+            + ", but the configured key is "
+            + Sealing.key(other).id()
+            + "; add its key to snapshot.keyFile, or set caKey to the CA key of the cluster that wrote it",
         thrown.getMessage());
   }
 
@@ -156,7 +156,7 @@ class SealTest {
     ByteArrayOutputStream to = new ByteArrayOutputStream();
     try (FinishingOutputStream stream =
         format == SealFormat.SEALED
-            ? Sealing.CIPHER.seal(Sealing.RSA, to)
+            ? Sealing.CIPHER.seal(Sealing.key(Sealing.RSA), to)
             : Sealing.CIPHER.sealAsE2d(Sealing.RSA, plain.length, to)) {
       stream.write(plain);
     }

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.Random;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.crypto.BackupKey;
 import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
@@ -19,6 +20,10 @@ final class Sealing {
 
   private Sealing() {}
 
+  static BackupKey key(Path caKey) throws E2dException {
+    return CIPHER.keysOf(caKey).getFirst();
+  }
+
   static byte[] bytes(int length, long seed) {
     byte[] bytes = new byte[length];
     new Random(seed).nextBytes(bytes);
@@ -29,7 +34,7 @@ final class Sealing {
     ByteArrayOutputStream to = new ByteArrayOutputStream();
     try (FinishingOutputStream stream =
         format == SealFormat.SEALED
-            ? CIPHER.seal(key, to)
+            ? CIPHER.seal(key(key), to)
             : CIPHER.sealAsE2d(key, plain.length, to)) {
       Random random = new Random(plain.length);
       for (int done = 0; done < plain.length; ) {
@@ -51,7 +56,11 @@ final class Sealing {
   /** After a failure, {@code plain} has the data that was returned before it. */
   static void open(SealFormat format, Path key, byte[] sealed, ByteArrayOutputStream plain)
       throws IOException, E2dException {
-    try (InputStream in = CIPHER.open(format, key, NAME, new ByteArrayInputStream(sealed))) {
+    InputStream stored = new ByteArrayInputStream(sealed);
+    try (InputStream in =
+        format == SealFormat.SEALED
+            ? CIPHER.open(CIPHER.keysOf(key), NAME, stored)
+            : CIPHER.openE2d(key, NAME, stored)) {
       in.transferTo(plain);
     }
   }

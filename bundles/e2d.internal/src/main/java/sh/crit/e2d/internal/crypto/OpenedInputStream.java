@@ -4,7 +4,7 @@ import java.io.InputStream;
 
 /** The decrypted content of an object in the backup store. Not thread-safe. */
 public abstract class OpenedInputStream extends InputStream {
-  /** The ID of the key that decrypts the object, as in {@link SnapshotCipher#keyIds}. */
+  /** The ID of the key that decrypts the object, as in {@link BackupKey#id}. */
   public abstract String keyId();
 
   /** Whether {@link SnapshotCipher#sealPadded} wrote the object. The stream omits the padding. */

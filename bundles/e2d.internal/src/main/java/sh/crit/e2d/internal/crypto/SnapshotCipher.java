@@ -9,9 +9,8 @@ import java.util.List;
 import sh.crit.e2d.api.error.E2dException;
 
 /**
- * Encrypts and decrypts backups with keys derived from the cluster's CA key, and hashes them. Each
- * operation takes one pass and a constant amount of memory. An "object" is an encrypted file in the
- * backup store.
+ * Encrypts and decrypts backups, and hashes them. Each operation takes one pass and a constant
+ * amount of memory. An "object" is an encrypted file in the backup store.
  *
  * <p><b>Lifecycle.</b> Stateless; a key file is read at each call and not kept. <b>Threading.</b>
  * May be called from any thread; each stream belongs to one thread at a time. <b>Errors.</b> {@link
@@ -27,34 +26,26 @@ public interface SnapshotCipher {
   MessageDigest sha256();
 
   /**
-   * Returns an ID for the CA key that reveals nothing about the key. Equal keys have the same ID in
-   * any encoding.
+   * Derives a backup key from each private key of a CA, in the order of the file. The result does
+   * not depend on the file's encoding.
    *
    * @param caKey PEM file as in {@link ClusterKeys#derive}
-   * @return 32 hexadecimal digits
    */
-  String keyId(Path caKey) throws E2dException;
-
-  /**
-   * Returns the IDs of all keys in a file, beginning with {@link #keyId}. An object in the format
-   * {@link SealFormat#SEALED} can be decrypted if it was encrypted with any of these keys.
-   */
-  List<String> keyIds(Path caKey) throws E2dException;
+  List<BackupKey> keysOf(Path caKey) throws E2dException;
 
   /**
    * Encrypts into {@link SealFormat#SEALED}.
    *
-   * @param caKey PEM file as in {@link ClusterKeys#derive}
    * @param to receives the object; flushed at the end, never closed
    */
-  FinishingOutputStream seal(Path caKey, OutputStream to) throws E2dException, IOException;
+  FinishingOutputStream seal(BackupKey key, OutputStream to) throws IOException;
 
   /**
    * Encrypts like {@link #seal}, and pads the object so that it reveals the size of its content
    * only roughly. This is meant for compressed content, whose size reveals something about the
    * data.
    */
-  FinishingOutputStream sealPadded(Path caKey, OutputStream to) throws E2dException, IOException;
+  FinishingOutputStream sealPadded(BackupKey key, OutputStream to) throws IOException;
 
   /**
    * Encrypts into {@link SealFormat#E2D}, for readers that know no other format. Writing more or
@@ -68,21 +59,27 @@ public interface SnapshotCipher {
       throws E2dException, IOException;
 
   /**
-   * Decrypts an object. The stream returns {@code -1} only at the end of a complete object. If the
-   * object is not complete, reading throws an exception, and so does every further read.
+   * Decrypts an object in {@link SealFormat#SEALED}. Every byte is authenticated before it is
+   * returned. The stream returns {@code -1} only at the end of a complete object. If the object is
+   * not complete, reading throws an exception, and so does every further read.
    *
-   * <p>With {@link SealFormat#SEALED}, every byte is authenticated before it is returned. With
-   * {@link SealFormat#E2D} <b>nothing may be used before the end was reached</b>, because its only
-   * authentication code is at the end. Write to a temporary file and use that after {@code -1}.
-   *
-   * <p>{@link SealFormat#E2D} contains no key ID, so a damaged object also causes WRONG_KEY, and
-   * only the first key of a file is tried.
-   *
-   * @param format the result of {@link SealFormat#of} for the object's first bytes
-   * @param caKey PEM file as in {@link ClusterKeys#derive}
+   * @param candidates the keys among which the object's header selects
    * @param object the object's name, for messages
    * @param sealed the object from its first byte; read to its end, never closed
    */
-  OpenedInputStream open(SealFormat format, Path caKey, String object, InputStream sealed)
+  OpenedInputStream open(List<BackupKey> candidates, String object, InputStream sealed)
+      throws IOException;
+
+  /**
+   * Decrypts an object in {@link SealFormat#E2D}, like {@link #open}. <b>Nothing may be used before
+   * the end was reached</b>, because the only authentication code is at the end. Write to a
+   * temporary file and use that after {@code -1}.
+   *
+   * <p>The format contains no key ID, so a damaged object also causes WRONG_KEY, and only the first
+   * key of the file is tried.
+   *
+   * @param caKey PEM file with an RSA key
+   */
+  OpenedInputStream openE2d(Path caKey, String object, InputStream sealed)
       throws E2dException, IOException;
 }

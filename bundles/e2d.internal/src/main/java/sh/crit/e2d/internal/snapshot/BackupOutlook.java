@@ -24,6 +24,7 @@ public record BackupOutlook(Optional<Restorable> restorable, Optional<Traffic> t
    * @param restoreMillis how long a restore of the newest data would take until etcd has started; 0
    *     without a restore test
    * @param testTime the time of the restore test that this estimate is scaled from; empty for none
+   * @param missingKeys the IDs of the keys that backups need, but that are not configured
    */
   public record Restorable(
       String time,
@@ -31,7 +32,12 @@ public record BackupOutlook(Optional<Restorable> restorable, Optional<Traffic> t
       String toTime,
       long changesSize,
       long restoreMillis,
-      String testTime) {}
+      String testTime,
+      List<String> missingKeys) {
+    public Restorable {
+      missingKeys = List.copyOf(missingKeys);
+    }
+  }
 
   /**
    * The nodes' traffic with the store in the last 24 hours.

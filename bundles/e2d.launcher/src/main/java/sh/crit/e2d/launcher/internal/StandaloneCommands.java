@@ -29,19 +29,19 @@ import sh.crit.e2d.spi.command.CommandSpec;
     name = "snapshot export",
     flags = {
       "--url URL: the store to read (snapshot.file)",
-      "--key FILE: the key of encrypted backups (tls.caKey)"
+      "--key FILE: the key of encrypted backups (snapshot.keyFile or tls.caKey)"
     })
 @CommandSpec(
     name = "snapshot rescue",
     flags = {
       "--url URL: the store to read (snapshot.file)",
-      "--key FILE: the key of encrypted backups (tls.caKey)"
+      "--key FILE: the key of encrypted backups (snapshot.keyFile or tls.caKey)"
     })
 @CommandSpec(
     name = "snapshot drill",
     flags = {
       "--url URL: tests this store, without a running node",
-      "--key FILE: the key of encrypted backups (tls.caKey)"
+      "--key FILE: the key of encrypted backups (snapshot.keyFile or tls.caKey)"
     })
 @CommandSpec(name = "usage")
 @CommandSpec(name = "history")

@@ -278,7 +278,7 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
         new BackupOutlook(
             Optional.of(
                 new BackupOutlook.Restorable(
-                    time, "2026-01-01T00:00:00Z", time, 2048, 42_000, time)),
+                    time, "2026-01-01T00:00:00Z", time, 2048, 42_000, time, List.of())),
             Optional.of(
                 new BackupOutlook.Traffic(7, 1024, 2048, "", List.of("n1"), List.of("n3"))));
   }

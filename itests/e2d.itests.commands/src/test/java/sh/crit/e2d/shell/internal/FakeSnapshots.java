@@ -30,7 +30,8 @@ public final class FakeSnapshots implements Snapshots {
                   "2026-01-02T03:04:55Z",
                   3 << 20,
                   41_600,
-                  "2026-01-01T04:00:00Z")),
+                  "2026-01-01T04:00:00Z",
+                  List.of())),
           Optional.of(
               new BackupOutlook.Traffic(
                   12_345,

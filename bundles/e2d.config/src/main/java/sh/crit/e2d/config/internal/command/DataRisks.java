@@ -1,5 +1,6 @@
 package sh.crit.e2d.config.internal.command;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,10 +80,16 @@ record DataRisks(Configuration before, Configuration after) {
     if (!keepsStore() || !before.get(Keys.SNAPSHOT_ENCRYPTION)) {
       return Optional.empty();
     }
+    Optional<Path> keyFile = before.get(Keys.SNAPSHOT_KEY_FILE);
     return when(!after.get(Keys.SNAPSHOT_ENCRYPTION), "New backups are not encrypted.")
         .or(() ->
             when(
-                !before.get(Keys.CA_KEY).equals(after.get(Keys.CA_KEY)),
+                keyFile.isPresent() && !keyFile.equals(after.get(Keys.SNAPSHOT_KEY_FILE)),
+                "The existing backups can be restored only with the keys of the previous snapshot.keyFile, so keep those keys."))
+        .or(() ->
+            when(
+                before.get(Keys.CA_KEY).isPresent()
+                    && !before.get(Keys.CA_KEY).equals(after.get(Keys.CA_KEY)),
                 "The existing backups can be restored only with the previous CA key, so keep that key."));
   }
 

@@ -20,25 +20,17 @@ import sh.crit.e2d.internal.node.EffectiveConfiguration;
 public final class Exporter {
   /** The names of the files that are exported with the document, by key. */
   public static final Map<Key<Optional<Path>>, String> FILES =
-      Map.of(
-          Keys.CA_CERT,
-          "ca.crt",
-          Keys.CA_KEY,
-          "ca.key",
-          Keys.SERVER_CERT,
-          "server.crt",
-          Keys.SERVER_KEY,
-          "server.key",
-          Keys.PEER_CERT,
-          "peer.crt",
-          Keys.PEER_KEY,
-          "peer.key",
-          Keys.ROOT_PASSWORD_FILE,
-          "root-password.key",
-          Keys.PLUGINS_SIGNERS,
-          "plugins.pem",
-          Keys.S3_CA_CERT,
-          "s3-ca.crt");
+      Map.ofEntries(
+          Map.entry(Keys.CA_CERT, "ca.crt"),
+          Map.entry(Keys.CA_KEY, "ca.key"),
+          Map.entry(Keys.SERVER_CERT, "server.crt"),
+          Map.entry(Keys.SERVER_KEY, "server.key"),
+          Map.entry(Keys.PEER_CERT, "peer.crt"),
+          Map.entry(Keys.PEER_KEY, "peer.key"),
+          Map.entry(Keys.ROOT_PASSWORD_FILE, "root-password.key"),
+          Map.entry(Keys.PLUGINS_SIGNERS, "plugins.pem"),
+          Map.entry(Keys.S3_CA_CERT, "s3-ca.crt"),
+          Map.entry(Keys.SNAPSHOT_KEY_FILE, "backup.key"));
 
   private static final ValueOrigin MADE = new ValueOrigin("default", 0, "");
 

@@ -14,6 +14,7 @@ import sh.crit.e2d.config.Configuration.Certificates;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Key.Effect;
 import sh.crit.e2d.config.Keys;
+import sh.crit.e2d.config.ValueTypes.Format;
 import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.internal.values.Address;
 import sh.crit.e2d.config.internal.values.GoDuration;
@@ -76,7 +77,7 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
       }
     }
     Set<Key<?>> undecided = new HashSet<>(fresh.undecided());
-    if (fresh.get(Keys.SNAPSHOT_ENCRYPTION) && running.get(Keys.CA_KEY).isEmpty()) {
+    if (encryptsWithCaKey(fresh) && running.get(Keys.CA_KEY).isEmpty()) {
       Keys.all().stream()
           .filter(key -> key.fullName().startsWith("snapshot.") || key.equals(Keys.FOLLOW))
           .forEach(key -> values.put(key, running.get(key)));
@@ -89,6 +90,11 @@ public record LiveUpdate(Configuration inForce, List<Change> waiting) {
           key -> values.put(key, withHost(running.get(key), running.host(), fresh.host())));
     }
     return new LiveUpdate(new Configuration(values, undecided), waiting);
+  }
+
+  private static boolean encryptsWithCaKey(Configuration of) {
+    return of.get(Keys.SNAPSHOT_ENCRYPTION)
+        && (of.get(Keys.SNAPSHOT_KEY_FILE).isEmpty() || of.get(Keys.SNAPSHOT_FORMAT) == Format.E2D);
   }
 
   /**

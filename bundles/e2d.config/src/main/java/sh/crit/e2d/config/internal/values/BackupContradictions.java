@@ -34,15 +34,31 @@ final class BackupContradictions {
   }
 
   private void encryption(Configuration configuration) {
-    if (configuration.get(Keys.SNAPSHOT_ENCRYPTION) && !values.given(Keys.CA_KEY)) {
-      String caKey = values.problems().nameOf(Keys.CA_KEY);
+    boolean keyFile = values.given(Keys.SNAPSHOT_KEY_FILE);
+    boolean e2d = configuration.get(Keys.SNAPSHOT_FORMAT) == Format.E2D;
+    String caKey = values.problems().nameOf(Keys.CA_KEY);
+    if (!configuration.get(Keys.SNAPSHOT_ENCRYPTION)) {
+      if (keyFile && values.isValid(Keys.SNAPSHOT_ENCRYPTION)) {
+        values.warn(
+            Keys.SNAPSHOT_KEY_FILE,
+            "only decrypts, because snapshot.encryption is false; remove that to encrypt new backups");
+      }
+    } else if (values.given(Keys.CA_KEY)) {
+      if (keyFile && e2d) {
+        values.warn(
+            Keys.SNAPSHOT_KEY_FILE,
+            "only decrypts, because snapshot.format e2d encrypts with "
+                + caKey
+                + "; remove snapshot.format to use it");
+      }
+    } else if (e2d) {
+      values.refuse(
+          Keys.SNAPSHOT_FORMAT,
+          "e2d encrypts only with " + caKey + "; set that key, or remove snapshot.format");
+    } else if (!keyFile) {
       values.refuse(
           Keys.SNAPSHOT_ENCRYPTION,
-          "true needs "
-              + caKey
-              + ", which the encryption key is derived from; set "
-              + values.problems().nameOf(Keys.CA_CERT)
-              + " and "
+          "true needs a key; set snapshot.keyFile to a file from e2d keys generate, or set "
               + caKey
               + (values.isRemembered(Keys.SNAPSHOT_ENCRYPTION)
                   ? ", or set snapshot.encryption to false"

@@ -138,7 +138,7 @@ final class CompanionValues {
         && values.isValid(Keys.SNAPSHOT_ENCRYPTION)) {
       values.refuse(
           Keys.COMPANION_SAVE_FILES,
-          "requires encryption, because the files hold the cluster's private keys; set snapshot.encryption to true, with tls.caCert and tls.caKey");
+          "requires encryption, because the files hold the cluster's private keys; set snapshot.keyFile to a file from e2d keys generate");
     } else if (!saves && !values.get(Keys.COMPANION_EXTRA_PATHS).isEmpty()) {
       values.warn(
           Keys.COMPANION_EXTRA_PATHS,

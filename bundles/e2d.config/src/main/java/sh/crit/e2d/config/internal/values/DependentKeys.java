@@ -62,6 +62,7 @@ final class DependentKeys {
     put(Keys.SNAPSHOT_DELTA_INTERVAL, SnapshotValues::deltaInterval);
     put(Keys.SNAPSHOT_COMPRESSION, SnapshotValues::compression);
     put(Keys.SNAPSHOT_FORMAT, (values, key) -> values.parsed(key, SnapshotValues::format));
+    put(Keys.SNAPSHOT_KEY_FILE, PathValues::keyFile);
     put(Keys.KEEP_CHANGES, SnapshotValues::keepChanges);
     put(Keys.KEEP_AT_LEAST, (values, key) -> values.parsed(key, SnapshotValues::atLeast));
     put(Keys.S3_ENDPOINT, SnapshotValues::endpoint);

@@ -14,6 +14,7 @@ import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.Draft;
+import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.model.Problems;
 
 /**
@@ -78,6 +79,7 @@ public final class Interpreter {
    * @param memory given a data directory, returns the settings that the node saved in earlier runs
    */
   public Configuration interpret(Function<Path, NodeMemory> memory) {
+    implyEncryption();
     boolean companion = CompanionValues.isCompanion(values);
     if (companion) {
       new CompanionDefaults(values).offer();
@@ -111,9 +113,19 @@ public final class Interpreter {
    * matter only for running a node.
    */
   public Configuration interpretStore() {
+    implyEncryption();
     Configuration read = configuration();
     new BackupContradictions(values).check(read);
     return read;
+  }
+
+  /** Turns encryption on if a key file is set, unless {@code snapshot.encryption} is set too. */
+  private void implyEncryption() {
+    Draft draft = values.draft();
+    draft
+        .value(Keys.SNAPSHOT_KEY_FILE)
+        .map(file -> new GivenValue.Scalar("true", file.origin()))
+        .ifPresent(on -> draft.offer(Keys.SNAPSHOT_ENCRYPTION, on));
   }
 
   private Configuration configuration() {

@@ -6,6 +6,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import sh.crit.e2d.common.files.BackupKeyFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.PasswordFile;
 import sh.crit.e2d.config.Key;
@@ -17,6 +18,9 @@ import sh.crit.e2d.config.internal.model.MessageText;
 public final class PathValues {
   private static final Pattern VARIABLE =
       Pattern.compile("\\$\\{[^}]*}?|\\{\\{[^}]*}{0,2}|(?<=/)\\$\\w+");
+
+  /** Matches a backup key in place of its file's path. A message must not repeat it. */
+  private static final Pattern KEY = Pattern.compile("\\s*([\\w+/-]{43,}=+|\\p{XDigit}{64,})\\s*");
 
   private PathValues() {}
 
@@ -53,6 +57,27 @@ public final class PathValues {
         values.refuse(
             key,
             path.get() + " is unusable: " + FileErrors.reason(e) + "; write the password into it");
+      }
+    }
+    return path;
+  }
+
+  /** Reads the path of a file that must already contain backup keys. */
+  static Optional<Path> keyFile(ValueParser values, Key<?> key) {
+    if (values
+        .draft()
+        .scalar(key)
+        .filter(value -> KEY.matcher(value.text()).matches())
+        .isPresent()) {
+      values.refuse(key, "looks like a key; write the key into a file, and the file's path here");
+      return Optional.empty();
+    }
+    Optional<Path> path = path(values, key);
+    if (path.isPresent()) {
+      try {
+        BackupKeyFile.read(path.get());
+      } catch (IOException e) {
+        values.refuse(key, e.getMessage());
       }
     }
     return path;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import sh.crit.e2d.internal.crypto.BackupKey;
 
 /** Decrypts a backup in e2d's own format. All data is authenticated before it is returned. */
 public final class OpeningStream extends CheckedStream {
@@ -22,11 +23,10 @@ public final class OpeningStream extends CheckedStream {
    *
    * @param keys the candidate keys
    */
-  public OpeningStream(List<SealingKey> keys, String object, InputStream sealed)
-      throws IOException {
+  public OpeningStream(List<BackupKey> keys, String object, InputStream sealed) throws IOException {
     super(object);
     SealHeader.Opened opened = SealHeader.read(sealed, keys, object);
-    this.keyId = opened.key().name();
+    this.keyId = opened.key().id();
     this.sealed = sealed;
     this.padded = opened.header().isPadded();
     this.chunks = opened.keys().chunks(opened.header().code(opened.keys()));

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.BackupKey;
 import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
 
@@ -16,7 +17,7 @@ import sh.crit.e2d.internal.crypto.UnusableObjectException;
  * and a code that authenticates them. The encrypted chunks follow it.
  */
 final class SealHeader {
-  static final int KEY_ID_BYTES = 16;
+  static final int KEY_ID_BYTES = BackupKey.ID_BYTES;
   static final int SALT_BYTES = 32;
 
   /** The maximum chunk size, so that no header can make a reader allocate too much memory. */
@@ -84,11 +85,11 @@ final class SealHeader {
     return ByteBuffer.allocate(BYTES).put(plain()).put(code(keys)).array();
   }
 
-  /** A verified header, the sealing key that matches it, and the keys derived for its object. */
-  record Opened(SealHeader header, SealingKey key, ObjectKeys keys) {}
+  /** A verified header, the backup key that matches it, and the keys derived for its object. */
+  record Opened(SealHeader header, BackupKey key, ObjectKeys keys) {}
 
   /** Reads a header, selects the key with its key ID, and checks its authentication code. */
-  static Opened read(InputStream in, List<SealingKey> mine, String object) throws IOException {
+  static Opened read(InputStream in, List<BackupKey> mine, String object) throws IOException {
     byte[] bytes = in.readNBytes(BYTES);
     if (bytes.length < BYTES) {
       throw UnusableObjectException.damaged(object, "is truncated: it ends within its header");
@@ -109,8 +110,8 @@ final class SealHeader {
     SealHeader header =
         new SealHeader(
             version, buffer.getInt(), take(buffer, KEY_ID_BYTES), take(buffer, SALT_BYTES));
-    SealingKey key = header.key(mine, object);
-    ObjectKeys keys = key.keysOf(header.salt, version);
+    BackupKey key = header.key(mine, object);
+    ObjectKeys keys = new ObjectKeys(key.secret(), header.salt, version);
     if (!MessageDigest.isEqual(take(buffer, Primitives.CODE_BYTES), header.code(keys))) {
       throw UnusableObjectException.damaged(object, "is damaged: its header was altered");
     }
@@ -118,19 +119,13 @@ final class SealHeader {
     return new Opened(header, key, keys);
   }
 
-  private SealingKey key(List<SealingKey> mine, String object) throws UnusableObjectException {
+  private BackupKey key(List<BackupKey> mine, String object) throws UnusableObjectException {
+    String wanted = HexFormat.of().formatHex(keyId);
     return mine.stream()
-        .filter(key -> key.isNamed(keyId))
+        .filter(key -> key.id().equals(wanted))
         .findFirst()
-        .orElseThrow(() ->
-            new UnusableObjectException(
-                ErrorCode.WRONG_KEY,
-                object,
-                "was encrypted with the key "
-                    + HexFormat.of().formatHex(keyId)
-                    + ", and caKey is the key "
-                    + mine.get(0).name()
-                    + "; set caKey to the CA key of the cluster that wrote it"));
+        .orElseThrow(
+            () -> BackupKey.missing(object, wanted, mine.stream().map(BackupKey::id).toList()));
   }
 
   private void demandSize(String object) throws UnusableObjectException {

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Objects;
+import sh.crit.e2d.internal.crypto.BackupKey;
 import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 import sh.crit.e2d.internal.crypto.SealFormat;
 
@@ -27,14 +29,15 @@ public final class SealingStream extends FinishingOutputStream {
    * @param salt a random salt, used for this stream only
    * @param padded whether to add {@link Padding}
    */
-  public SealingStream(SealingKey key, byte[] salt, boolean padded, OutputStream to)
+  public SealingStream(BackupKey key, byte[] salt, boolean padded, OutputStream to)
       throws IOException {
     this.to = to;
     this.padded = padded;
     this.filled = contentOffset();
     int version = padded ? SealFormat.PADDED_VERSION : SealFormat.SEALED.version();
-    SealHeader header = new SealHeader(version, CHUNK_BYTES, key.id(), salt);
-    ObjectKeys keys = key.keysOf(salt, version);
+    SealHeader header =
+        new SealHeader(version, CHUNK_BYTES, HexFormat.of().parseHex(key.id()), salt);
+    ObjectKeys keys = new ObjectKeys(key.secret(), salt, version);
     this.chunks = keys.gcmChunks(header.code(keys));
     this.chunk = new byte[Chunks.WORD_BYTES + CHUNK_BYTES + chunks.codeBytes()];
     to.write(header.encode(keys));

@@ -40,6 +40,7 @@ import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
 import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
+import sh.crit.e2d.snapshot.internal.keys.KeyRing;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
@@ -117,7 +118,7 @@ public final class PastBench implements AutoCloseable {
             url,
             day,
             form,
-            Optional.empty(),
+            KeyRing.of(CIPHER, Optional.empty()),
             files(),
             etcd.clientUrl,
             Duration.ZERO,
@@ -201,8 +202,7 @@ public final class PastBench implements AutoCloseable {
   void record() {
     ChunkStore chunks =
         new ChunkStore(
-            CIPHER,
-            Optional.empty(),
+            KeyRing.of(CIPHER, Optional.empty()),
             BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE),
             Path.of(System.getProperty("java.io.tmpdir")));
     Recorder recorder =

@@ -27,6 +27,7 @@ import sh.crit.e2d.snapshot.internal.schedule.Schedule.Job;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.service.BackupScheduler;
 import sh.crit.e2d.snapshot.internal.service.FollowerBackups;
+import sh.crit.e2d.snapshot.internal.service.KeyRotation;
 import sh.crit.e2d.snapshot.internal.service.SnapshotService;
 import sh.crit.e2d.snapshot.internal.service.StandbyStores;
 import sh.crit.e2d.snapshot.internal.service.StoreRounds;
@@ -45,6 +46,7 @@ public final class BackupNode implements CodedWarnings {
   private final BackupOffers offers;
   private final Replication replication;
   private final StoredHistory history;
+  private final KeyRotation rotation;
   private final List<Runnable> stops = new CopyOnWriteArrayList<>();
 
   /**
@@ -74,6 +76,9 @@ public final class BackupNode implements CodedWarnings {
             settings, known.stores(), store.chunks, offers, store.users, writing.recorder, timing);
     history =
         new HistoryReader(known, store.chunks, store.chains, replication, store.pruner.inUse());
+    rotation =
+        new KeyRotation(
+            settings, known, store.chunks, store.member, writing.scheduler, writing.queue);
   }
 
   /**
@@ -122,6 +127,10 @@ public final class BackupNode implements CodedWarnings {
     return ownership;
   }
 
+  public KeyRotation rotation() {
+    return rotation;
+  }
+
   public ClusterTraffic traffic() {
     return store.traffic;
   }
@@ -134,9 +143,10 @@ public final class BackupNode implements CodedWarnings {
   @Override
   public List<Notice> notices() {
     boolean progressing = writing.runner.isProgressing();
-    return Stream.concat(Stream.of(store.known), store.source.stream().map(RestoreSource::source))
-        .flatMap(each -> each.status().notices(store.timing.instant(), progressing).stream())
-        .toList();
+    Stream<Notice> ofStores =
+        Stream.concat(Stream.of(store.known), store.source.stream().map(RestoreSource::source))
+            .flatMap(each -> each.status().notices(store.timing.instant(), progressing).stream());
+    return Stream.concat(ofStores, rotation.notices().stream()).toList();
   }
 
   public void start() {

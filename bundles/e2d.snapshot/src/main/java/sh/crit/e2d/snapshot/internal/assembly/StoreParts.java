@@ -74,8 +74,7 @@ final class StoreParts {
     users = new MemberUsers(member, settings.database());
     traffic = new ClusterTraffic(settings, parts.name(), timing);
     disks = new LocalDisks(settings, member, parts.disks());
-    chunks =
-        new ChunkStore(parts.cipher(), settings.caKey(), settings.form(), settings.files().home());
+    chunks = new ChunkStore(settings.keys(), settings.form(), settings.files().home());
     chains = new Chains(chunks);
     points = new Points(chains, chunks);
     Stores stores = parts.stores().countedBy(traffic.own()).sparing(disks);
@@ -83,12 +82,11 @@ final class StoreParts {
     history =
         new HistoryTracker(role.inspector(settings, sources(plain::open)), parts.takesTurns());
     known = plain.seenFrom(history::viewpoint);
+    settings.keys().follow(() -> plain.cache().newest().flatMap(newest -> newest.report().keyId()));
     source = RestoreSource.of(settings, known);
-    reader = new BackupReader(parts.cipher(), settings.caKey());
+    reader = new BackupReader(settings.keys());
     pruner = new Pruner(settings, settings.companion(), points, timing);
-    controlPlane =
-        new ControlPlaneBackups(
-            settings, settings.companion(), known, member, parts.cipher(), timing);
+    controlPlane = new ControlPlaneBackups(settings, settings.companion(), known, member, timing);
     fetcher =
         new Fetcher(reader, parts, new Replayer(chunks, chains.copies()), disks, pruner.inUse());
   }

@@ -156,7 +156,9 @@ public final class Catalog implements AutoCloseable {
         orphans.add(object);
       }
     }
-    return new Listing(there, all, broken, orphans, viewpoint());
+    Listing listing = new Listing(there, all, broken, orphans, viewpoint());
+    cache.listed(listing);
+    return listing;
   }
 
   private boolean isLeftNote(StoredObject object, Map<String, StoredObject> history) {

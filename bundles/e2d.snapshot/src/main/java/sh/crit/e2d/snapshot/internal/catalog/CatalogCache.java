@@ -24,6 +24,17 @@ public final class CatalogCache {
   private final Map<Key, Read> sidecars = new ConcurrentHashMap<>();
   private final Map<Key, String> contents = new ConcurrentHashMap<>();
 
+  private volatile Optional<Entry> newest = Optional.empty();
+
+  /** Returns the backup that a restore would have used at the last listing. */
+  public Optional<Entry> newest() {
+    return newest;
+  }
+
+  void listed(Listing listing) {
+    newest = listing.best();
+  }
+
   Optional<Read> sidecar(StoredObject object) {
     return Optional.ofNullable(sidecars.get(Key.of(object)));
   }

@@ -126,6 +126,13 @@ public final class BackupText {
   private static void addRestorable(
       TextBuilder page, BackupOutlook.Restorable stored, TextLayout screen) {
     page.field("restorable", anySecond(stored, screen).orElse(""));
+    page.list(
+        "missing keys",
+        TextStyle.WARN,
+        stored.missingKeys().stream()
+            .map(id ->
+                id + ": its backups cannot be restored until it is in snapshot.keyFile or caKey")
+            .toList());
     if (stored.changesSize() > 0) {
       page.field("later changes", size(stored.changesSize()) + " since the last full backup");
     }

@@ -9,10 +9,13 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.machine.NodeMemory;
+import sh.crit.e2d.internal.crypto.SealFormat;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.snapshot.internal.catalog.RetentionPolicy;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
+import sh.crit.e2d.snapshot.internal.keys.KeyRing;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
@@ -21,7 +24,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
  *
  * @param url the configuration's {@code snapshot.file}
  * @param interval how often the backups are brought up to date
- * @param caKey the PEM file of the CA's private key
+ * @param keys the keys that encrypt and decrypt backups
  * @param files the paths of the node's files, including temporary ones
  * @param clientUrl the client URL of the node's own etcd
  * @param testRestoreInterval the time between restore tests
@@ -40,7 +43,7 @@ public record BackupSettings(
     String url,
     Duration interval,
     BackupFormat form,
-    Optional<Path> caKey,
+    KeyRing keys,
     NodeFiles files,
     String clientUrl,
     Duration testRestoreInterval,
@@ -70,12 +73,10 @@ public record BackupSettings(
    *     node
    * @throws E2dException BAD_CONFIGURATION with the name of the invalid configuration key
    */
-  public static BackupSettings of(SnapshotConfig config, Optional<NodeMemory> memory)
+  public static BackupSettings of(
+      SnapshotConfig config, Optional<NodeMemory> memory, SnapshotCipher cipher)
       throws E2dException {
-    Optional<Path> caKey = Optional.of(config.caKey()).filter(f -> !f.isEmpty()).map(Path::of);
-    if (config.encryption() && caKey.isEmpty()) {
-      throw wrong("snapshot.encryption", "true", "needs caKey, the key for encryption");
-    }
+    KeyRing keys = keys(config, cipher);
     Duration interval = interval("snapshot.interval", config.intervalMillis());
     Duration testRestores = interval("snapshot drill interval", config.drillIntervalMillis());
     Duration deltas = interval("snapshot.deltaInterval", config.deltaIntervalMillis());
@@ -94,7 +95,7 @@ public record BackupSettings(
         config.url(),
         interval,
         form(config),
-        caKey,
+        keys,
         files,
         config.clientUrl(),
         testRestores,
@@ -108,7 +109,20 @@ public record BackupSettings(
         controlPlane(config),
         new InheritedEncryption(
             memory.filter(any -> config.encryptionUndecided()).map(NodeMemory::encryption),
-            caKey.isPresent()));
+            keys.canEncrypt()));
+  }
+
+  private static KeyRing keys(SnapshotConfig config, SnapshotCipher cipher) throws E2dException {
+    SealFormat format = config.format().equals("e2d") ? SealFormat.E2D : SealFormat.SEALED;
+    KeyRing keys = new KeyRing(cipher, file(config.keyFile()), file(config.caKey()), format);
+    if (config.encryption() && !keys.canEncrypt()) {
+      throw wrong("snapshot.encryption", "true", "needs snapshot.keyFile or caKey");
+    }
+    return keys;
+  }
+
+  private static Optional<Path> file(String path) {
+    return path.isEmpty() ? Optional.empty() : Optional.of(Path.of(path));
   }
 
   private static FileSettings controlPlane(SnapshotConfig config) throws E2dException {
@@ -206,7 +220,7 @@ public record BackupSettings(
     @AttributeDefinition(description = "none, gzip or zstd")
     String compression() default "gzip";
 
-    @AttributeDefinition(description = "whether backups are encrypted; needs caKey")
+    @AttributeDefinition(description = "whether backups are encrypted; needs keyFile or caKey")
     boolean encryption();
 
     @AttributeDefinition(description = "whether snapshot.encryption is left to the data's backups")
@@ -218,6 +232,9 @@ public record BackupSettings(
 
     @AttributeDefinition(description = "PEM file of the CA's key; empty for none")
     String caKey() default "";
+
+    @AttributeDefinition(description = "file with one backup key per line; empty for none")
+    String keyFile() default "";
 
     @AttributeDefinition(description = "the data directory, absolute")
     String dataDir();

@@ -14,7 +14,7 @@ import sh.crit.e2d.common.machine.NodeMemory;
  *
  * @param fact where the node records that the data was encrypted; empty if {@code
  *     snapshot.encryption} is set, or if this process stores no backups
- * @param hasKey whether {@code tls.caKey} is set
+ * @param hasKey whether {@code snapshot.keyFile} or {@code tls.caKey} is set
  */
 public record InheritedEncryption(Optional<NodeMemory.Fact> fact, boolean hasKey) {
   /** The instance for a node that follows only its encryption setting, and inherits nothing. */
@@ -62,7 +62,7 @@ public record InheritedEncryption(Optional<NodeMemory.Fact> fact, boolean hasKey
           OPERATION,
           url,
           url
-              + ": has encrypted backups, but this node has no tls.caKey; set that key, or set snapshot.encryption to false");
+              + ": the cluster has encrypted backups, but this node has no key; set snapshot.keyFile or tls.caKey, or set snapshot.encryption to false");
     }
     inherit();
     throw new E2dException(

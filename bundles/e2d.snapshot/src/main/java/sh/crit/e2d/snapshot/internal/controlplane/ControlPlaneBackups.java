@@ -12,7 +12,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
-import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.snapshot.ControlPlaneView;
 import sh.crit.e2d.internal.snapshot.ControlPlanes;
@@ -53,12 +52,11 @@ public final class ControlPlaneBackups {
       boolean companion,
       KnownStore known,
       OwnMember member,
-      SnapshotCipher cipher,
       Timing timing) {
     this.settings = settings.controlPlane();
     this.companion = companion;
     this.member = member;
-    sealed = new SealedFiles(cipher, settings.caKey());
+    sealed = new SealedFiles(settings.keys());
     FileSaver saver = new FileSaver(known::open, sealed, timing);
     rounds = new FileRounds(this.settings, this::service, saver, member, known.status(), timing);
   }

@@ -2,19 +2,16 @@ package sh.crit.e2d.snapshot.internal.controlplane;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
-import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 import sh.crit.e2d.internal.crypto.OpenedInputStream;
 import sh.crit.e2d.internal.crypto.SealFormat;
-import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.internal.snapshot.ControlPlaneFiles;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.keys.KeyRing;
 import sh.crit.e2d.snapshot.internal.pipeline.CountedInput;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.snapshot.internal.pipeline.Restore;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 import sh.crit.e2d.spi.storage.Upload;
@@ -23,21 +20,21 @@ import sh.crit.e2d.spi.storage.Upload;
  * Writes and reads saved versions of the Kubernetes control plane files. They are always encrypted,
  * whatever the format of the backups.
  */
-record SealedFiles(SnapshotCipher cipher, Optional<Path> caKey) {
+record SealedFiles(KeyRing keys) {
   static final String OPERATION = "snapshot.files";
 
   record Opened(ControlPlaneFiles files, String keyId) {}
 
   /** The ID of the key that encrypts new versions. */
   String keyId() throws E2dException {
-    return cipher.keyId(caKey.orElseThrow());
+    return keys.current("the control plane files").id();
   }
 
   StoredObject write(Catalog catalog, FileVersion version, ControlPlaneFiles files)
       throws E2dException {
     String name = version.object(catalog);
     try (Upload upload = catalog.store().write(name)) {
-      try (FinishingOutputStream out = cipher.seal(caKey.orElseThrow(), upload.stream())) {
+      try (FinishingOutputStream out = keys.cipher().seal(keys.current(name), upload.stream())) {
         FileArchive.write(version, files, out);
         out.finish();
       }
@@ -52,9 +49,7 @@ record SealedFiles(SnapshotCipher cipher, Optional<Path> caKey) {
     String name = version.object(catalog);
     String url = catalog.store().url(name);
     try (InputStream stored = catalog.store().read(name, 0);
-        OpenedInputStream in =
-            cipher.open(
-                SealFormat.SEALED, Restore.key(caKey, url), url, new CountedInput(stored, url))) {
+        OpenedInputStream in = keys.open(SealFormat.SEALED, url, new CountedInput(stored, url))) {
       return new Opened(FileArchive.read(version, in), in.keyId());
     } catch (IOException e) {
       throw Failures.of(OPERATION, url, e);

@@ -276,7 +276,7 @@ public record Copier(
     String url = from.url(object);
     Optional<StoredObject> left = to.find(entry.object());
     try (InputStream in = from.read(object, 0);
-        DigestInputStream digested = new DigestInputStream(in, reader.cipher().sha256());
+        DigestInputStream digested = new DigestInputStream(in, reader.keys().cipher().sha256());
         Upload upload = to.write(entry.object(), entry.stored().bytes())) {
       long bytes = pump(digested, upload.stream(), ByteListener.reporting("copied", url, progress));
       String sha256 = Sha256.hex(digested.getMessageDigest().digest());

@@ -183,8 +183,7 @@ public record HistoryReader(
     public void unpack(FullBackup backup, OutputStream to, Consumer<String> progress)
         throws E2dException {
       Entry entry = catalog.find(listing, backup.id());
-      new BackupReader(chunks.cipher(), chunks.caKey())
-          .read(catalog.store(), entry, true, to, progress);
+      new BackupReader(chunks.keys()).read(catalog.store(), entry, true, to, progress);
     }
 
     @Override

@@ -21,7 +21,6 @@ import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.snapshot.internal.catalog.SmallObjects;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.snapshot.internal.pipeline.Restore;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 
@@ -44,7 +43,7 @@ public record LeaseStore(ChunkStore chunks) {
     String url = store.url(name(store, record.clusterId()));
     ByteArrayOutputStream packed = new ByteArrayOutputStream();
     ByteArrayOutputStream stored = new ByteArrayOutputStream();
-    try (FinishingOutputStream sealed = chunks.seal(url, false, stored)) {
+    try (FinishingOutputStream sealed = chunks.seal(url, false, Optional.empty(), stored)) {
       try (DataOutputStream out =
           new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(packed)))) {
         record.writeTo(out);
@@ -106,7 +105,7 @@ public record LeaseStore(ChunkStore chunks) {
   private InputStream open(String url, byte[] stored) throws IOException, E2dException {
     InputStream in = new ByteArrayInputStream(stored);
     if (SealFormat.of(stored).equals(Optional.of(SealFormat.SEALED))) {
-      return chunks.cipher().open(SealFormat.SEALED, Restore.key(chunks.caKey(), url), url, in);
+      return chunks.keys().open(SealFormat.SEALED, url, in);
     }
     if (chunks.encrypted()) {
       throw new IOException("it is not encrypted");

@@ -85,7 +85,7 @@ public final class BackupMaker {
     this.majority = majority;
     this.points = points;
     this.writer = new BackupWriter(settings, settings.form(), new BackupEncoder(cipher, cores));
-    this.reader = new BackupReader(cipher, settings.caKey());
+    this.reader = new BackupReader(settings.keys());
     this.publisher = new Publisher(reader, this::marker, clock);
     this.history = placement.history();
     this.begins = begins;

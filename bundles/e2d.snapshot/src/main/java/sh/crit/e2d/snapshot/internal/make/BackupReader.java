@@ -4,7 +4,6 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,13 +13,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.BackupKey;
 import sh.crit.e2d.internal.crypto.SealFormat;
-import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
 import sh.crit.e2d.snapshot.internal.catalog.BackupObjectNames;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
+import sh.crit.e2d.snapshot.internal.keys.KeyRing;
 import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Report;
@@ -29,7 +29,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Stored;
 import sh.crit.e2d.spi.storage.Store;
 
 /** Reads stored backups and checks them. Safe for several threads. */
-public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
+public record BackupReader(KeyRing keys) {
   /** The number of decoded bytes that {@code peek} reads, enough to recognise a database. */
   private static final int ENOUGH = 512;
 
@@ -55,15 +55,14 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
     Optional<Stored> stored = Optional.of(entry.stored()).filter(known -> entry.isDescribed());
     String expected = entry.report().database().sha256();
     boolean enough = quick && (stored.isEmpty() || !expected.isEmpty());
-    Restore.Request request =
-        new Restore.Request(url, caKey, entry.databaseBytes(), stored, enough);
+    Restore.Request request = new Restore.Request(url, keys, entry.databaseBytes(), stored, enough);
     Report report;
     try {
       report =
           run(store, entry.object(), request, sink, ByteListener.reporting("read", url, progress));
     } catch (E2dException e) {
       if (e.code() == ErrorCode.WRONG_KEY && keyKnown) {
-        throw damaged(url, "is damaged: it cannot be decrypted with caKey, which encrypted it");
+        throw damaged(url, "is damaged: it cannot be decrypted with the key that encrypted it");
       }
       if (e.code() == ErrorCode.SNAPSHOT_UNSUPPORTED && entry.report().sealVersion() > 0) {
         throw damaged(url, "is damaged: its beginning was altered");
@@ -103,8 +102,8 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   }
 
   /**
-   * Refuses a backup that caKey cannot decrypt, or that needs a newer e2d version. Reads at most
-   * the beginning of the backup.
+   * Refuses a backup that no configured key decrypts, or that needs a newer e2d version. Reads at
+   * most the beginning of the backup.
    *
    * @throws E2dException WRONG_KEY, BAD_CONFIGURATION or FAILED, with the object's name
    */
@@ -142,32 +141,22 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
   }
 
   /**
-   * Checks caKey against the key ID in the backup's metadata, because the backup format of e2d's Go
-   * version does not identify its key. If a wrong key were mistaken for damage, an older backup
+   * Checks the keys against the key ID in the backup's metadata, because the backup format of e2d's
+   * Go version does not identify its key. If a wrong key were mistaken for damage, an older backup
    * would be restored, and data would be lost.
    *
-   * @return whether caKey is known to be the right key
+   * @return whether the right key is known to be configured
    */
   private boolean requireKey(Entry entry, String url) throws E2dException {
     if (entry.seal().isEmpty() || entry.report().keyId().isEmpty()) {
       return false;
     }
     String wanted = entry.report().keyId().get();
-    if (caKey.isEmpty()) {
-      throw otherKey(ErrorCode.BAD_CONFIGURATION, url, wanted, "no caKey is configured");
-    }
-    List<String> given = cipher.keyIds(caKey.get());
-    // caKey may hold several keys, but only the first is tried for the format of e2d's Go version.
-    boolean any = entry.seal().filter(SealFormat.SEALED::equals).isPresent();
-    if (!(any ? given : given.subList(0, 1)).contains(wanted)) {
-      throw otherKey(ErrorCode.WRONG_KEY, url, wanted, "caKey is the key " + given.get(0));
+    List<String> given = keys.ids(entry.seal().get());
+    if (!given.contains(wanted)) {
+      throw BackupKey.missing(url, wanted, given).error();
     }
     return true;
-  }
-
-  private static E2dException otherKey(ErrorCode code, String url, String wanted, String but) {
-    String what = "was encrypted with the key " + wanted + ", but " + but + Restore.KEY_REMEDY;
-    return new UnusableObjectException(code, url, what).error();
   }
 
   /**
@@ -213,7 +202,7 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
           return !sawEnough.get();
         };
     try {
-      Restore.Request request = Restore.Request.of(store.url(object), caKey);
+      Restore.Request request = Restore.Request.of(store.url(object), keys);
       run(store, object, request, OutputStream.nullOutputStream(), peek);
       return Optional.empty();
     } catch (E2dException e) {
@@ -231,7 +220,7 @@ public record BackupReader(SnapshotCipher cipher, Optional<Path> caKey) {
       Store store, String object, Restore.Request request, OutputStream sink, ByteListener watch)
       throws E2dException {
     try (InputStream in = store.read(object, 0)) {
-      return new Restore(cipher).run(request, in, sink, watch);
+      return new Restore(keys.cipher()).run(request, in, sink, watch);
     } catch (IOException e) {
       // This can only come from closing the stream after it was read.
       throw Failures.ofStore("snapshot.read", request.object(), "cannot be closed", e);

@@ -5,7 +5,6 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
-import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
@@ -19,8 +18,11 @@ import sh.crit.e2d.spi.storage.Upload;
 
 /** Encodes an etcd snapshot in the given backup format, and uploads it to the store. */
 record BackupWriter(BackupSettings settings, BackupFormat form, BackupEncoder backup) {
+  /** Returns the ID of the key for the next backup; empty if it is not encrypted. */
   Optional<String> keyId() throws E2dException {
-    return backup.keyId(form, settings.caKey());
+    return form.encrypted()
+        ? Optional.of(settings.keys().current(settings.url()).id())
+        : Optional.empty();
   }
 
   /**
@@ -29,12 +31,16 @@ record BackupWriter(BackupSettings settings, BackupFormat form, BackupEncoder ba
    */
   void requireForm(Catalog catalog, Listing listing) throws E2dException {
     if (!form.encrypted()) {
-      settings.inheritance().requireInForce(catalog.url(), isEncrypted(listing));
+      settings.inheritance().requireInForce(catalog.url(), isEncrypted(settings, listing));
     }
   }
 
-  static boolean isEncrypted(Listing listing) {
-    return listing.best().flatMap(Entry::seal).isPresent();
+  /** Whether the newest backup is encrypted or, if the store has none, those of other members. */
+  static boolean isEncrypted(BackupSettings settings, Listing listing) {
+    return listing
+        .best()
+        .map(best -> best.seal().isPresent())
+        .orElse(settings.keys().members().anyEncrypts());
   }
 
   String object(Catalog catalog, String id) {
@@ -51,7 +57,7 @@ record BackupWriter(BackupSettings settings, BackupFormat form, BackupEncoder ba
         Upload upload = catalog.store().write(object, source.bytes().orElse(0))) {
       String url = catalog.store().url(object);
       BackupEncoder.Request request =
-          new BackupEncoder.Request(url, form, settings.caKey(), source.bytes());
+          new BackupEncoder.Request(url, form, settings.keys(), source.bytes());
       Report report =
           backup.run(
               request,

@@ -114,15 +114,15 @@ public record FileBackup(
    */
   private BackupWriter writer(Listing listing) {
     BackupFormat form = settings.form();
-    if (settings.caKey().isPresent()
-        && settings.inheritance().isDue(BackupWriter.isEncrypted(listing))) {
+    if (settings.keys().canEncrypt()
+        && settings.inheritance().isDue(BackupWriter.isEncrypted(settings, listing))) {
       form = BackupFormat.unpadded(form.family(), true, form.packing());
     }
     return new BackupWriter(settings, form, new BackupEncoder(cipher, cores));
   }
 
   private BackupReader reader() {
-    return new BackupReader(cipher, settings.caKey());
+    return new BackupReader(settings.keys());
   }
 
   private static void log(String line) {

@@ -19,6 +19,8 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.Designate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.internal.cluster.NodeStatus;
@@ -35,6 +37,7 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.PlatformCheck;
 import sh.crit.e2d.internal.notice.WarningSource;
+import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.ControlPlanes;
 import sh.crit.e2d.internal.snapshot.Replication;
@@ -59,13 +62,18 @@ import sh.crit.e2d.spi.storage.StorageProvider;
     configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = SnapshotConfig.class)
 public final class SnapshotComponent {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotComponent.class);
   private static final Duration DEADLINE = Duration.ofSeconds(10);
+  private static final Duration KEY_INTERVAL = Duration.ofSeconds(3);
 
   private final Stores stores = new Stores();
   private final Map<ServiceReference<?>, LazyStorage> plugins = new ConcurrentHashMap<>();
   private final AtomicReference<NodeService> nodeService = new AtomicReference<>();
   private final AtomicReference<Gossip> gossip = new AtomicReference<>();
-  private final TrafficQuestions peers = new TrafficQuestions();
+  private final PeerQuestions peers = new PeerQuestions("store-traffic");
+  private final PeerQuestions keys = new PeerQuestions("backup-keys");
+  private final Loop rotation =
+      new Loop("the rotation of the backup key", Loop.LASTING, LOG::error);
   private final ThreadTiming timing = new ThreadTiming();
   private final BundleContext context;
   private final EtcdCluster cluster;
@@ -86,7 +94,7 @@ public final class SnapshotComponent {
     this.cluster = cluster;
     node =
         new BackupNode(
-            BackupSettings.of(config, NodeMemory.ofNode(context::getProperty)),
+            BackupSettings.of(config, NodeMemory.ofNode(context::getProperty), cipher),
             new NodeParts(
                 stores,
                 cluster,
@@ -98,7 +106,7 @@ public final class SnapshotComponent {
                 this::name,
                 this::source,
                 Disks.SYSTEM,
-                context.getProperty("e2d.dataDir") != null),
+                runsNode()),
             Runtime.getRuntime().availableProcessors(),
             timing,
             new SecureRandom());
@@ -175,11 +183,13 @@ public final class SnapshotComponent {
       policy = ReferencePolicy.DYNAMIC,
       unbind = "unsetQuestions")
   void setQuestions(Questions present) {
-    peers.serve(present, node.traffic());
+    peers.serve(present, any -> node.traffic().answer());
+    keys.serve(present, any -> node.rotation().announcement());
   }
 
   void unsetQuestions(Questions gone) {
     peers.leave(gone);
+    keys.leave(gone);
   }
 
   /**
@@ -198,11 +208,25 @@ public final class SnapshotComponent {
             context.registerService(PlatformCheck.class, node.service()::check, null),
             context.registerService(WarningSource.class, node, null));
     node.catchUp();
+    if (runsNode()) {
+      rotation.repeatOn(timing::after, Duration.ZERO, this::rotate, KEY_INTERVAL);
+    }
+  }
+
+  /** Whether this process is a node or a companion, and not an offline command. */
+  private boolean runsNode() {
+    return context.getProperty("e2d.dataDir") != null;
+  }
+
+  private Duration rotate() {
+    node.rotation().turn(() -> keys.ask(sightings(), Optional.empty()));
+    return KEY_INTERVAL;
   }
 
   @Deactivate
   void deactivate() {
     services.forEach(ServiceRegistration::unregister);
+    rotation.close();
     timing.close();
     node.close();
   }

@@ -15,6 +15,7 @@ import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.internal.snapshot.SnapshotFiles;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
+import sh.crit.e2d.snapshot.internal.keys.KeyRing;
 import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.pipeline.Restore;
@@ -47,7 +48,7 @@ public final class SnapshotFilesComponent implements SnapshotFiles {
     String name = file.toString();
     try (InputStream in = Files.newInputStream(file)) {
       restore.run(
-          Restore.Request.of(name, Optional.empty()),
+          Restore.Request.of(name, KeyRing.of(restore.cipher(), Optional.empty())),
           in,
           to,
           ByteListener.reporting("read", name, progress));

@@ -30,7 +30,7 @@ public record ExportMarks(ChunkStore chunks, Catalog catalog) {
   /** The revision bump that etcd's manual recommends for a restore. */
   private static final long BUMP = RestoreTime.BUMP;
 
-  private String name() {
+  public String name() {
     return catalog.names().folder() + "exports.txt";
   }
 
@@ -64,7 +64,7 @@ public record ExportMarks(ChunkStore chunks, Catalog catalog) {
                 .limit(KEPT)
                 .map(each -> each + "\n")
                 .collect(Collectors.joining());
-        new SealedText(text, base.seal().isPresent())
+        new SealedText(text, base.seal().isPresent(), base.report().keyId())
             .write(chunks, catalog.store(), name(), Condition.NONE);
         return Optional.empty();
       }

@@ -28,7 +28,7 @@ public final class OwnerObject {
   private final ChunkStore chunks;
   private Optional<StoredObject> object = Optional.empty();
   private Optional<OwnerRecord> record = Optional.empty();
-  private boolean sealed;
+  private Optional<String> keyId = Optional.empty();
   private String content = "";
 
   /** A record with its {@linkplain OwnerBookmark#content stored form}. */
@@ -38,7 +38,7 @@ public final class OwnerObject {
     this.chunks = chunks;
   }
 
-  static String name(Catalog catalog) {
+  public static String name(Catalog catalog) {
     return catalog.names().folder() + "owner.json";
   }
 
@@ -46,7 +46,7 @@ public final class OwnerObject {
   public Optional<OwnerRecord> read(Catalog catalog) throws E2dException {
     Optional<StoredObject> now = catalog.store().find(name(catalog));
     if (!now.equals(object) || record.isEmpty()) {
-      sealed = false;
+      keyId = Optional.empty();
       record = now.isEmpty() ? Optional.empty() : download(catalog);
       object = now;
     }
@@ -63,7 +63,7 @@ public final class OwnerObject {
       byte[] bytes = SealedText.download(catalog.store(), name(catalog));
       content = OwnerBookmark.encode(bytes);
       SealedText read = SealedText.open(chunks, catalog.store().url(name(catalog)), bytes);
-      sealed = read.sealed();
+      keyId = read.keyId();
       return Optional.ofNullable(Gsons.COMPACT.fromJson(read.text(), OwnerRecord.class));
     } catch (E2dException e) {
       if (!Failures.isDamage(e) && !Failures.isAboutKey(e)) {
@@ -78,13 +78,13 @@ public final class OwnerObject {
   }
 
   /**
-   * Replaces the record that was read last. The new record is encrypted if the old one was. Other
-   * clusters query the owner through this record, and an owner that uses encryption would ignore an
-   * unencrypted query.
+   * Replaces the record that was read last. The new record keeps the encryption and the key of the
+   * old one. Other clusters query the owner through this record, and the owner would ignore a query
+   * that is unencrypted or has an unknown key.
    */
   void write(Catalog catalog, OwnerRecord next) throws E2dException {
     record = Optional.empty();
-    new SealedText(Gsons.COMPACT.toJson(next) + "\n", sealed)
+    new SealedText(Gsons.COMPACT.toJson(next) + "\n", keyId.isPresent(), keyId)
         .write(
             chunks,
             catalog.store(),

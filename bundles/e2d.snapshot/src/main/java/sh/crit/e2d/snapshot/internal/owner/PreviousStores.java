@@ -105,7 +105,7 @@ final class PreviousStores {
         BackupFormat.unpadded(chunks.form().family(), false, chunks.form().packing());
     return old.head().flatMap(Entry::seal).isPresent()
         ? chunks
-        : new ChunkStore(chunks.cipher(), chunks.caKey(), plain, chunks.spool());
+        : new ChunkStore(chunks.keys(), plain, chunks.spool());
   }
 
   /** The new URL has no credentials, because the configuration refuses them. */

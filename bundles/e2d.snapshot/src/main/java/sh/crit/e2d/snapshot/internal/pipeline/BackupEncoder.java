@@ -3,16 +3,17 @@ package sh.crit.e2d.snapshot.internal.pipeline;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.BackupKey;
 import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
+import sh.crit.e2d.snapshot.internal.keys.KeyRing;
 
 /**
  * Verifies, compresses, encrypts and hashes etcd's snapshot stream in one pass, to produce the
@@ -27,14 +28,13 @@ public record BackupEncoder(SnapshotCipher cipher, int cores) {
    * A backup to make.
    *
    * @param object the backup's name in messages, such as its URL
-   * @param caKey the PEM file of the encryption key, if the backup is encrypted
+   * @param keys used only if the backup is encrypted
    * @param sourceBytes the size of the snapshot, including the hash that etcd appends, if known;
    *     the encrypted format of e2d's Go version needs this size
    */
-  public record Request(
-      String object, BackupFormat form, Optional<Path> caKey, OptionalLong sourceBytes) {
+  public record Request(String object, BackupFormat form, KeyRing keys, OptionalLong sourceBytes) {
     public Request {
-      if (form.encrypted() && caKey.isEmpty()) {
+      if (form.encrypted() && !keys.canEncrypt()) {
         throw new IllegalArgumentException("encryption needs a key");
       }
       if (form.encrypted() && form.family() == BackupFormat.Family.E2D && sourceBytes.isEmpty()) {
@@ -56,12 +56,14 @@ public record BackupEncoder(SnapshotCipher cipher, int cores) {
       throws E2dException {
     String object = request.object();
     BackupFormat form = request.form();
+    Optional<BackupKey> key =
+        form.encrypted() ? Optional.of(request.keys().current(object)) : Optional.empty();
     CountedInput in = new CountedInput(source, "the snapshot for " + object);
     BackgroundDigest hash = new BackgroundDigest(cipher.sha256());
     CountedOutput out =
         form.bare() ? new CountedOutput(sink, object) : new CountedOutput(sink, object, hash);
     try (FinishingOutputStream packed = Codecs.pack(form.outerPacking(), object, out, cores);
-        FinishingOutputStream sealed = seal(request, packed);
+        FinishingOutputStream sealed = seal(request, key, packed);
         FinishingOutputStream plain = Codecs.pack(form.innerPacking(), object, sealed, cores)) {
       DatabaseStream database = new DatabaseStream(rules(request), cipher.sha256(), plain);
       database.copy(in, watch, in, out);
@@ -78,30 +80,24 @@ public record BackupEncoder(SnapshotCipher cipher, int cores) {
           form.packing().compression(),
           form.seal(),
           form.sealVersion(),
-          keyId(form, request.caKey()));
+          key.map(BackupKey::id));
     } catch (IOException e) {
       throw Failures.of(OPERATION, object, e);
     }
   }
 
-  private FinishingOutputStream seal(Request request, OutputStream to)
+  private FinishingOutputStream seal(Request request, Optional<BackupKey> key, OutputStream to)
       throws IOException, E2dException {
-    if (!request.form().encrypted()) {
+    if (key.isEmpty()) {
       return Codecs.pack(CompressionSettings.NONE, request.object(), to, 1);
     }
     if (request.form().padded()) {
-      return cipher.sealPadded(request.caKey().orElseThrow(), to);
+      return cipher.sealPadded(key.get(), to);
     }
     return switch (request.form().family()) {
-      case OWN -> cipher.seal(request.caKey().orElseThrow(), to);
-      case E2D ->
-          cipher.sealAsE2d(request.caKey().orElseThrow(), databaseBytes(request).orElseThrow(), to);
+      case OWN -> cipher.seal(key.get(), to);
+      case E2D -> request.keys().sealAsE2d(databaseBytes(request).orElseThrow(), to);
     };
-  }
-
-  /** Returns the ID of the key with which backups of this format are encrypted. */
-  public Optional<String> keyId(BackupFormat form, Optional<Path> caKey) throws E2dException {
-    return form.encrypted() ? Optional.of(cipher.keyId(caKey.orElseThrow())) : Optional.empty();
   }
 
   private static DatabaseStream.Rules rules(Request request) {

@@ -4,17 +4,18 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.BackupKey;
 import sh.crit.e2d.internal.crypto.OpenedInputStream;
 import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
 import sh.crit.e2d.snapshot.internal.codec.Codecs;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
+import sh.crit.e2d.snapshot.internal.keys.KeyRing;
 
 /**
  * Unpacks and decrypts a stored backup into an etcd database. The format is recognised by magic
@@ -29,9 +30,6 @@ public record Restore(SnapshotCipher cipher) {
   public static final String REMEDY =
       "; store it again, or replace it from a running cluster: e2d snapshot";
 
-  /** The suffix of the message about a key that is wrong or missing. */
-  public static final String KEY_REMEDY = "; set caKey to the CA key of the cluster that wrote it";
-
   /** How many leading bytes are inspected, enough to also recognise files that are not backups. */
   private static final int HEAD_BYTES = 512;
 
@@ -39,7 +37,7 @@ public record Restore(SnapshotCipher cipher) {
    * A backup to read.
    *
    * @param object the backup's name in messages, such as its URL
-   * @param caKey the PEM file of the CA key; needed only for encrypted backups
+   * @param keys needed only for encrypted backups
    * @param databaseBytes the expected size of the database without etcd's hash, if known
    * @param stored the expected size and hash of the stored object, if known
    * @param quick whether to skip hashing the stored object and report its expected hash, as a
@@ -47,12 +45,12 @@ public record Restore(SnapshotCipher cipher) {
    */
   public record Request(
       String object,
-      Optional<Path> caKey,
+      KeyRing keys,
       OptionalLong databaseBytes,
       Optional<Stored> stored,
       boolean quick) {
-    public static Request of(String object, Optional<Path> caKey) {
-      return new Request(object, caKey, OptionalLong.empty(), Optional.empty(), false);
+    public static Request of(String object, KeyRing keys) {
+      return new Request(object, keys, OptionalLong.empty(), Optional.empty(), false);
     }
   }
 
@@ -133,7 +131,7 @@ public record Restore(SnapshotCipher cipher) {
       return new Content(in, outer, 0, Optional.empty());
     }
     String name = request.object();
-    OpenedInputStream opened = cipher.open(seal.get(), key(request.caKey(), name), name, in);
+    OpenedInputStream opened = request.keys().open(seal.get(), name, in);
     Optional<String> keyId = Optional.of(opened.keyId());
     if (!opened.isPadded()) {
       return new Content(opened, outer, 0, keyId);
@@ -141,12 +139,6 @@ public record Restore(SnapshotCipher cipher) {
     BufferedInputStream packed = new BufferedInputStream(opened);
     Compression inner = Compression.of(Codecs.peek(packed, Compression.HEAD_BYTES));
     return new Content(Codecs.unpack(name, packed), inner, SealFormat.PADDED_VERSION, keyId);
-  }
-
-  public static Path key(Optional<Path> caKey, String object) throws E2dException {
-    String what = "is encrypted, but no caKey is configured" + KEY_REMEDY;
-    return caKey.orElseThrow(
-        () -> new UnusableObjectException(ErrorCode.BAD_CONFIGURATION, object, what).error());
   }
 
   private DatabaseStream.Rules rules(Request request, Optional<SealFormat> seal, byte[] head)
@@ -158,7 +150,7 @@ public record Restore(SnapshotCipher cipher) {
                 request.object(),
                 ("does not decrypt to an etcd database: it was encrypted with a key other than caKey, the key %s, or is damaged;"
                         + " set caKey to the CA key of the cluster that wrote it, or move the object away if it is damaged")
-                    .formatted(cipher.keyId(key(request.caKey(), request.object()))))
+                    .formatted(String.join("", request.keys().ids(SealFormat.E2D))))
             : new UnusableObjectException(
                 ErrorCode.SNAPSHOT_UNSUPPORTED,
                 request.object(),
@@ -183,9 +175,10 @@ public record Restore(SnapshotCipher cipher) {
    * would take to mean a different CA.
    */
   public static E2dException askingForKeyFlag(E2dException e) {
-    String remedy = "; set --key to the file that tls.caKey specified when the backup was taken";
-    return e.getMessage().contains(KEY_REMEDY)
-        ? Failures.reworded(e, e.getMessage().replace(KEY_REMEDY, remedy))
+    String remedy =
+        "; set --key to the file that snapshot.keyFile or tls.caKey specified when the backup was taken";
+    return e.getMessage().contains(BackupKey.REMEDY)
+        ? Failures.reworded(e, e.getMessage().replace(BackupKey.REMEDY, remedy))
         : e;
   }
 }

@@ -362,7 +362,7 @@ public record Fetcher(
       throws E2dException {
     try (EtcdContent.Snapshot snapshot = parts.content().snapshot(etcd.endpoint(), SILENCE)) {
       BackupEncoder.Request request =
-          new BackupEncoder.Request(point.id(), PLAIN, Optional.empty(), snapshot.bytes());
+          new BackupEncoder.Request(point.id(), PLAIN, reader.keys(), snapshot.bytes());
       return new BackupEncoder(parts.cipher(), 1)
           .run(request, snapshot.stream(), sink, ByteListener.NONE);
     }

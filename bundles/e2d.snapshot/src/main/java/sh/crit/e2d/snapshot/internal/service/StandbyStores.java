@@ -2,9 +2,9 @@ package sh.crit.e2d.snapshot.internal.service;
 
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import sh.crit.e2d.api.error.E2dException;
@@ -43,10 +43,11 @@ public final class StandbyStores implements Replication {
   private final Map<String, Note> notes = new ConcurrentHashMap<>();
 
   /**
-   * The URLs of the stores whose clusters use encryption. Notes (the small objects that a standby
-   * and its primary exchange) are encrypted there, because such a cluster ignores plain ones.
+   * The key of each store whose cluster uses encryption, by URL. Notes (the small objects that a
+   * standby and its primary exchange) are encrypted with it, because such a cluster ignores plain
+   * ones, and may lack this node's current key.
    */
-  private final Set<String> encrypted = ConcurrentHashMap.newKeySet();
+  private final Map<String, Optional<String>> encrypted = new ConcurrentHashMap<>();
 
   public StandbyStores(
       BackupSettings settings,
@@ -80,6 +81,11 @@ public final class StandbyStores implements Replication {
     recorder.ifPresent(present -> present.flush(revision));
   }
 
+  /** Returns the object names of the notes in a store. */
+  static List<String> notes(Store store) throws E2dException {
+    return store.list(object(store, "")).stream().map(StoredObject::name).toList();
+  }
+
   private static String object(Store store, String name) {
     return store.newest() + ".standby/" + name;
   }
@@ -105,7 +111,7 @@ public final class StandbyStores implements Replication {
   private String text(String url, Store store, String object) throws E2dException {
     SealedText read = SealedText.read(chunks, store, object);
     if (read.sealed()) {
-      encrypted.add(url);
+      encrypted.put(url, read.keyId());
     }
     return read.text();
   }
@@ -113,7 +119,11 @@ public final class StandbyStores implements Replication {
   @Override
   public void write(String url, String name, String text, Condition condition) throws E2dException {
     try (Store store = stores.open(url)) {
-      new SealedText(text, encrypted.contains(url))
+      Optional<String> keyId =
+          url.equals(settings.url())
+              ? Optional.empty()
+              : encrypted.getOrDefault(url, Optional.empty());
+      new SealedText(text, encrypted.containsKey(url), keyId)
           .write(chunks, store, object(store, name), condition);
     }
   }
@@ -131,7 +141,7 @@ public final class StandbyStores implements Replication {
   private Entry entry(String url, String backup) throws E2dException {
     try (Catalog catalog = known.apply(url).open()) {
       Entry entry = catalog.find(catalog.confirmedListing(), PointId.parse(backup).id());
-      entry.seal().ifPresent(format -> encrypted.add(url));
+      entry.seal().ifPresent(format -> encrypted.putIfAbsent(url, entry.report().keyId()));
       return entry;
     }
   }

@@ -77,7 +77,8 @@ public final class StoreOutlook {
               span.map(Span::lastSecond).orElse(""),
               size.changeBytes(),
               pace.map(tested -> tested.untilServing(size).toMillis()).orElse(0L),
-              pace.map(RestorePace::time).orElse("")));
+              pace.map(RestorePace::time).orElse(""),
+              spans.missingKeys(listing)));
     } catch (E2dException e) {
       LOG.debug("the store does not tell what can be restored", e);
       return Optional.empty();

@@ -17,6 +17,7 @@ import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings.SnapshotConfig;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
+import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.testing.Bench;
 
 class BackupSettingsTest {
@@ -44,7 +45,8 @@ class BackupSettingsTest {
                 new Class<?>[] {SnapshotConfig.class},
                 (proxy, method, arguments) ->
                     values.getOrDefault(method.getName(), method.getDefaultValue())),
-        Optional.empty());
+        Optional.empty(),
+        SampleSnapshots.CIPHER);
   }
 
   private void refused(String key, Object value, String message) {
@@ -64,7 +66,7 @@ class BackupSettingsTest {
         BackupFormat.unpadded(
             BackupFormat.Family.OWN, false, new CompressionSettings(Compression.GZIP, 1)),
         settings.form());
-    assertEquals(Optional.empty(), settings.caKey());
+    assertFalse(settings.keys().canEncrypt());
     assertEquals(Duration.ZERO, settings.testRestoreInterval());
     assertEquals(Bench.DEFAULT_RETENTION, settings.retention());
   }
@@ -89,7 +91,7 @@ class BackupSettingsTest {
   void invalidValuesAreNamed() {
     refused("format", "tar", "snapshot.format: 'tar' must be sealed or e2d");
     refused("compression", "lz4", "snapshot.compression: 'lz4' must be none, gzip or zstd");
-    refused("encryption", true, "snapshot.encryption: 'true' needs caKey, the key for encryption");
+    refused("encryption", true, "snapshot.encryption: 'true' needs snapshot.keyFile or caKey");
     refused("intervalMillis", -1L, "snapshot.interval: '-1 ms' is negative");
     refused("deltaIntervalMillis", -1L, "snapshot.deltaInterval: '-1 ms' is negative");
     refused("drillIntervalMillis", -1L, "snapshot drill interval: '-1 ms' is negative");

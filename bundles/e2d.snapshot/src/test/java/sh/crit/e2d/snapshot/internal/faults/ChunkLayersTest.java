@@ -107,11 +107,7 @@ class ChunkLayersTest {
     if (form.encrypted()) {
       assertEquals(form.padded() ? 3 : 2, chunk[VERSION_AT]);
       try (InputStream opened =
-          SampleSnapshots.CIPHER.open(
-              SealFormat.SEALED,
-              SampleSnapshots.KEY.orElseThrow(),
-              name,
-              new ByteArrayInputStream(chunk))) {
+          SampleSnapshots.keys().open(SealFormat.SEALED, name, new ByteArrayInputStream(chunk))) {
         chunk = opened.readAllBytes();
       }
     }

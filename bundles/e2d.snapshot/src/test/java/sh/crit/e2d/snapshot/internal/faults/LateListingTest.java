@@ -58,8 +58,7 @@ class LateListingTest {
   void aMergedChunkIsAskedForToo(int originalsUnlisted) throws Exception {
     world.record(15);
     List<StoredObject> before = new MemoryStore(world.store).list("etcd.snapshot.deltas/");
-    ChunkStore chunks =
-        new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, world.form, dir);
+    ChunkStore chunks = new ChunkStore(SampleSnapshots.keys(), world.form, dir);
     ChunkMerger merger = new ChunkMerger(new Chains(chunks), chunks, world.timing);
     for (int round = 0; round < 3; round++) {
       world.timing.pass(Duration.ofMinutes(10));

@@ -72,7 +72,7 @@ class MergedChainTest {
         new World(
             dir, BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE));
     world.keepChanges = Duration.ofDays(7);
-    chunks = new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, world.form, dir);
+    chunks = new ChunkStore(SampleSnapshots.keys(), world.form, dir);
     base = world.backup();
     record(count);
     storeBarrier();

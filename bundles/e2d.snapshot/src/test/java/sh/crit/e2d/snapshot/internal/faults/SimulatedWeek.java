@@ -167,7 +167,7 @@ public final class SimulatedWeek {
             "mem://store/etcd.snapshot",
             Duration.ofMinutes(5),
             BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE),
-            SampleSnapshots.KEY,
+            SampleSnapshots.keys(),
             new NodeFiles(dir.resolve("data")),
             FakeEtcd.ENDPOINT,
             Duration.ZERO,

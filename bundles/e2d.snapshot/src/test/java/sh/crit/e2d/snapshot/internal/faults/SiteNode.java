@@ -95,7 +95,7 @@ final class SiteNode {
         store.url(),
         Duration.ofMinutes(site.records ? 5 : 1),
         SharedStore.FORMAT,
-        Optional.empty(),
+        SampleSnapshots.keys(Optional.empty()),
         files,
         FakeEtcd.ENDPOINT,
         Duration.ZERO,

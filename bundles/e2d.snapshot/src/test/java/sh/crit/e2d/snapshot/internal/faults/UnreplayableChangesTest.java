@@ -145,7 +145,7 @@ class UnreplayableChangesTest {
             World.URL,
             Duration.ofMinutes(5),
             world.form,
-            SampleSnapshots.KEY,
+            SampleSnapshots.keys(),
             new NodeFiles(dir.resolve("data")),
             FakeEtcd.ENDPOINT,
             Duration.ZERO,

@@ -133,7 +133,7 @@ final class World {
             url,
             Duration.ofMinutes(5),
             form,
-            SampleSnapshots.KEY,
+            SampleSnapshots.keys(),
             new NodeFiles(dir.resolve("data")),
             FakeEtcd.ENDPOINT,
             Duration.ZERO,
@@ -184,7 +184,7 @@ final class World {
   Recorder recorder(Failures.Attempt<Store> opening) {
     CatalogCache cache = new CatalogCache();
 
-    ChunkStore chunks = new ChunkStore(SampleSnapshots.CIPHER, SampleSnapshots.KEY, form, dir);
+    ChunkStore chunks = new ChunkStore(SampleSnapshots.keys(), form, dir);
     OwnMember member =
         companion
             ? new WatchedMember(etcd, etcd, () -> FakeEtcd.ENDPOINT, () -> "")

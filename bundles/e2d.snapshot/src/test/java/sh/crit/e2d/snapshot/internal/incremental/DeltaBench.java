@@ -86,7 +86,7 @@ public final class DeltaBench implements AutoCloseable {
             url(),
             Duration.ofMinutes(5),
             form,
-            Optional.of(caKey),
+            SampleSnapshots.keys(Optional.of(caKey)),
             new NodeFiles(dir.resolve("node")),
             etcd.url,
             Duration.ZERO,

@@ -96,7 +96,7 @@ final class RemainsBench implements AutoCloseable {
                 dir.resolve("store/etcd.snapshot").toUri().toString(),
                 Duration.ofMinutes(5),
                 BackupFormat.unpadded(BackupFormat.Family.OWN, true, CompressionSettings.NONE),
-                SampleSnapshots.KEY,
+                SampleSnapshots.keys(),
                 new NodeFiles(etcd.dataDir),
                 etcd.clientUrl,
                 Duration.ZERO,

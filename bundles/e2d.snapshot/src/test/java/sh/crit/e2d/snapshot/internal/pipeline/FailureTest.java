@@ -77,8 +77,7 @@ class FailureTest {
     assertEquals(ErrorCode.WRONG_KEY, wrong.code());
     E2dException missing = restoreFails(sealed, Optional.empty(), out);
     assertEquals(ErrorCode.BAD_CONFIGURATION, missing.code());
-    assertTrue(
-        missing.getMessage().startsWith(SampleSnapshots.NAME + " is encrypted, but no caKey"));
+    assertTrue(missing.getMessage().startsWith(SampleSnapshots.NAME + " is encrypted, but no key"));
     E2dException nothing = restoreFails(new byte[0], SampleSnapshots.KEY, out);
     assertEquals(
         SampleSnapshots.NAME
@@ -120,7 +119,7 @@ class FailureTest {
         SampleSnapshots.NAME
             + " does not decrypt to an etcd database: it was encrypted with a key other than"
             + " caKey, the key "
-            + SampleSnapshots.CIPHER.keyId(SampleSnapshots.KEY.orElseThrow())
+            + SampleSnapshots.keyId(SampleSnapshots.KEY.orElseThrow())
             + ", or is damaged; set caKey to the CA key of the cluster that wrote it, or"
             + " move the object away if it is damaged",
         thrown.getMessage());
@@ -190,7 +189,7 @@ class FailureTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     BackupEncoder.Request order =
         new BackupEncoder.Request(
-            SampleSnapshots.NAME, form, SampleSnapshots.KEY, OptionalLong.of(source.length));
+            SampleSnapshots.NAME, form, SampleSnapshots.keys(), OptionalLong.of(source.length));
     E2dException thrown =
         assertThrows(
             E2dException.class,
@@ -215,7 +214,7 @@ class FailureTest {
         () ->
             new Restore(SampleSnapshots.CIPHER)
                 .run(
-                    Restore.Request.of(SampleSnapshots.NAME, key),
+                    Restore.Request.of(SampleSnapshots.NAME, SampleSnapshots.keys(key)),
                     new ByteArrayInputStream(stored),
                     out,
                     ByteListener.NONE));

@@ -58,7 +58,7 @@ class HarmTest {
         Restore.Request order =
             new Restore.Request(
                 SampleSnapshots.NAME,
-                SampleSnapshots.KEY,
+                SampleSnapshots.keys(),
                 OptionalLong.empty(),
                 Optional.empty(),
                 quick);
@@ -81,14 +81,14 @@ class HarmTest {
     Report report =
         new Restore(SampleSnapshots.CIPHER)
             .run(
-                Restore.Request.of(SampleSnapshots.NAME, Optional.empty()),
+                Restore.Request.of(SampleSnapshots.NAME, SampleSnapshots.keys(Optional.empty())),
                 new ByteArrayInputStream(stored),
                 OutputStream.nullOutputStream(),
                 ByteListener.NONE);
     Restore.Request order =
         new Restore.Request(
             SampleSnapshots.NAME,
-            Optional.empty(),
+            SampleSnapshots.keys(Optional.empty()),
             OptionalLong.of(report.database().bytes()),
             Optional.of(report.stored()),
             true);
@@ -112,7 +112,7 @@ class HarmTest {
     Restore.Request order =
         new Restore.Request(
             SampleSnapshots.NAME,
-            SampleSnapshots.KEY,
+            SampleSnapshots.keys(),
             OptionalLong.of(8192),
             Optional.empty(),
             true);

@@ -68,7 +68,7 @@ class RealEtcdTest {
           new BackupEncoder.Request(
               SampleSnapshots.NAME,
               form,
-              SampleSnapshots.KEY,
+              SampleSnapshots.keys(),
               OptionalLong.of(Files.size(snapshot)));
       new BackupEncoder(SampleSnapshots.CIPHER, 2).run(order, in, out, ByteListener.NONE);
     }
@@ -76,7 +76,7 @@ class RealEtcdTest {
         OutputStream out = Files.newOutputStream(back)) {
       return new Restore(SampleSnapshots.CIPHER)
           .run(
-              Restore.Request.of(SampleSnapshots.NAME, SampleSnapshots.KEY),
+              Restore.Request.of(SampleSnapshots.NAME, SampleSnapshots.keys()),
               in,
               out,
               ByteListener.NONE);

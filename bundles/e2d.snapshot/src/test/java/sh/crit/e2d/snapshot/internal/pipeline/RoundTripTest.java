@@ -51,7 +51,7 @@ class RoundTripTest {
             .run(
                 new Restore.Request(
                     SampleSnapshots.NAME,
-                    SampleSnapshots.KEY,
+                    SampleSnapshots.keys(),
                     OptionalLong.of(database.length),
                     Optional.of(written.stored()),
                     true),
@@ -93,7 +93,7 @@ class RoundTripTest {
     Report read =
         new Restore(SampleSnapshots.CIPHER)
             .run(
-                Restore.Request.of(SampleSnapshots.NAME, SampleSnapshots.KEY),
+                Restore.Request.of(SampleSnapshots.NAME, SampleSnapshots.keys()),
                 new ByteArrayInputStream(frame),
                 new ByteArrayOutputStream(),
                 ByteListener.NONE);

@@ -27,6 +27,7 @@ import sh.crit.e2d.internal.crypto.ClusterKeys;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
+import sh.crit.e2d.snapshot.internal.keys.KeyRing;
 
 /** Databases like those from etcd, and backups of them in memory. */
 public final class SampleSnapshots {
@@ -76,6 +77,18 @@ public final class SampleSnapshots {
     }
   }
 
+  public static KeyRing keys() {
+    return keys(KEY);
+  }
+
+  public static KeyRing keys(Optional<Path> caKey) {
+    return KeyRing.of(CIPHER, caKey);
+  }
+
+  public static String keyId(Path caKey) throws E2dException {
+    return CIPHER.keysOf(caKey).getFirst().id();
+  }
+
   /** All formats that can be written. */
   public static List<BackupFormat> forms() {
     return List.of(
@@ -114,7 +127,7 @@ public final class SampleSnapshots {
   }
 
   static BackupEncoder.Request order(BackupFormat form, long sourceBytes) {
-    return new BackupEncoder.Request(NAME, form, KEY, OptionalLong.of(sourceBytes));
+    return new BackupEncoder.Request(NAME, form, keys(), OptionalLong.of(sourceBytes));
   }
 
   public static byte[] backup(BackupFormat form, byte[] snapshot) throws E2dException {
@@ -135,7 +148,7 @@ public final class SampleSnapshots {
   }
 
   public static byte[] restore(byte[] stored) throws E2dException {
-    return restore(Restore.Request.of(NAME, KEY), stored);
+    return restore(Restore.Request.of(NAME, keys()), stored);
   }
 
   /** Creates the only type of key that the Go program's format supports. */

@@ -35,7 +35,10 @@ final class SmallHeap {
               InputStream source = new GeneratedSnapshot(bytes)) {
             BackupEncoder.Request order =
                 new BackupEncoder.Request(
-                    SampleSnapshots.NAME, form, SampleSnapshots.KEY, OptionalLong.of(bytes + 32));
+                    SampleSnapshots.NAME,
+                    form,
+                    SampleSnapshots.keys(),
+                    OptionalLong.of(bytes + 32));
             return new BackupEncoder(SampleSnapshots.CIPHER, 2)
                 .run(order, source, out, ByteListener.NONE);
           }
@@ -46,7 +49,7 @@ final class SmallHeap {
       Restore.Request order =
           new Restore.Request(
               SampleSnapshots.NAME,
-              SampleSnapshots.KEY,
+              SampleSnapshots.keys(),
               OptionalLong.of(bytes),
               Optional.empty(),
               true);

@@ -116,7 +116,7 @@ final class SingleNode implements Timing, AutoCloseable {
         store.resolve("etcd.snapshot").toUri().toString(),
         YEAR,
         BackupFormat.unpadded(BackupFormat.Family.OWN, encrypted, CompressionSettings.NONE),
-        SampleSnapshots.KEY,
+        SampleSnapshots.keys(),
         files,
         etcd.clientUrl,
         Duration.ZERO,

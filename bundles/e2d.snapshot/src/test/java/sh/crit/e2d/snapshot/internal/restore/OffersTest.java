@@ -100,7 +100,7 @@ class OffersTest {
         url,
         Duration.ofMinutes(5),
         BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE),
-        Optional.empty(),
+        SampleSnapshots.keys(Optional.empty()),
         new sh.crit.e2d.internal.files.NodeFiles(dir),
         FakeEtcd.ENDPOINT,
         Duration.ZERO,
@@ -285,7 +285,7 @@ class OffersTest {
     assertEquals(ErrorCode.WRONG_KEY, fetched.code());
     assertTrue(fetched.getMessage().contains(sealed.keyId()), fetched.getMessage());
     assertTrue(
-        fetched.getMessage().contains(SampleSnapshots.CIPHER.keyId(bench.caKey.orElseThrow())),
+        fetched.getMessage().contains(SampleSnapshots.keyId(bench.caKey.orElseThrow())),
         fetched.getMessage());
     assertEquals(ErrorCode.WRONG_KEY, verified.code());
     assertEquals(sealed.verified(), node.service().list().get(0).verified());

@@ -76,7 +76,7 @@ class QuickRestoreTest {
   @Test
   void theObjectIsHashedIfOnlyItsHashIsKnown() throws Exception {
     alterUnusedByte();
-    BackupReader reader = new BackupReader(SampleSnapshots.CIPHER, bench.caKey);
+    BackupReader reader = new BackupReader(SampleSnapshots.keys(bench.caKey));
     try (Store store = bench.stores.open(bench.url())) {
       Entry whole = new Catalog(store, new CatalogCache()).listing().best().orElseThrow();
       StoredObject found = store.find(whole.object()).orElseThrow();

@@ -58,7 +58,7 @@ class RealBackupTest {
             url,
             Duration.ofMinutes(5),
             form,
-            SampleSnapshots.KEY,
+            SampleSnapshots.keys(),
             new NodeFiles(dataDir),
             "own",
             Duration.ZERO,

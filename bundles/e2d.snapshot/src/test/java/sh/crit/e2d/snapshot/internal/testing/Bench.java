@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.ownership.ClusterInstance;
@@ -22,6 +23,7 @@ import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.config.FileSettings;
 import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
+import sh.crit.e2d.snapshot.internal.keys.KeyRing;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.store.Disks;
@@ -51,11 +53,13 @@ public final class Bench {
   public BackupFormat form =
       BackupFormat.unpadded(BackupFormat.Family.OWN, false, CompressionSettings.NONE);
   public Optional<Path> caKey = SampleSnapshots.KEY;
+  public Optional<Path> keyFile = Optional.empty();
   public RetentionPolicy retention = DEFAULT_RETENTION;
   public Duration interval = Duration.ofMinutes(5);
   public Duration testRestoreInterval = Duration.ZERO;
   public Duration deltaInterval = Duration.ZERO;
   public Optional<String> restoreFrom = Optional.empty();
+  public InheritedEncryption inheritance = InheritedEncryption.DECIDED;
   public String name = "n1";
   public boolean leads = true;
   public boolean companion;
@@ -121,7 +125,7 @@ public final class Bench {
         url(),
         interval,
         form,
-        caKey,
+        new KeyRing(SampleSnapshots.CIPHER, keyFile, caKey, SealFormat.SEALED),
         new NodeFiles(temporary),
         FakeEtcd.ENDPOINT,
         testRestoreInterval,
@@ -133,7 +137,7 @@ public final class Bench {
         new NodeFiles(temporary).database(),
         restoreFrom,
         controlPlane,
-        InheritedEncryption.DECIDED);
+        inheritance);
   }
 
   /** Creates a node in its state after a start. */

@@ -26,6 +26,7 @@ import sh.crit.e2d.etcd.client.internal.EtcdClient;
 import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.etcd.restore.internal.EtcdRestorer;
 import sh.crit.e2d.internal.cluster.Ballot;
+import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Change;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Put;
@@ -36,6 +37,7 @@ import sh.crit.e2d.internal.etcd.data.Bytes;
 import sh.crit.e2d.internal.etcd.restore.EtcdRestore;
 import sh.crit.e2d.snapshot.internal.codec.Compression;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
+import sh.crit.e2d.snapshot.internal.keys.KeyRing;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupEncoder;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.ByteListener;
@@ -58,14 +60,17 @@ final class BackupBench {
   private static final long MEBI = 1L << 20;
 
   private final Path store;
-  private final Optional<Path> key;
+  private final KeyRing key;
   private final SnapshotCipher cipher;
   private final PrintStream out;
 
   private BackupBench(Path store, Path key, PrintStream out) {
     this.store = store;
-    this.key = Optional.of(key);
     this.cipher = new StreamingSnapshotCipher(new BouncyClusterKeys());
+    this.key =
+        key.endsWith("backup.key")
+            ? new KeyRing(cipher, Optional.of(key), Optional.empty(), SealFormat.SEALED)
+            : KeyRing.of(cipher, Optional.of(key));
     this.out = out;
   }
 
@@ -74,7 +79,7 @@ final class BackupBench {
    * [FILE [ROUNDS [DATA]]]}, where DATA is a data directory to make of the file, with the etcd of
    * {@code -Dbench.binary}. Prints milliseconds, bytes, the peak memory in MB and the CPU time in
    * milliseconds; for several rounds, those of the last one. For TLS: {@code -Dbench.caCert},
-   * {@code serverCert}, {@code serverKey}.
+   * {@code serverCert}, {@code serverKey}. KEY is a CA's key, or a key file named backup.key.
    */
   public static void main(String[] args) throws Exception {
     PrintStream out = System.out;

@@ -67,7 +67,7 @@ public record ChainEnds(Recorder.Sources sources) {
             .limit(BACKUPS_SEARCHED)
             .toList();
     for (Entry previous : formers) {
-      if (sources.chunks().hasOtherFormThan(previous)) {
+      if (!sources.chunks().canContinue(previous)) {
         break;
       }
       Chain chain = sources.chains().follow(catalog, previous);

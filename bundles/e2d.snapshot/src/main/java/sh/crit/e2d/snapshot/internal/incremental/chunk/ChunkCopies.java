@@ -44,6 +44,10 @@ public final class ChunkCopies {
     this.chunks = chunks;
   }
 
+  public ChunkStore chunks() {
+    return chunks;
+  }
+
   /**
    * Runs a search for a state that is likely to be restored, and keeps the chunks that it reads.
    */

@@ -7,6 +7,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -15,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.crypto.BackupKey;
 import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 import sh.crit.e2d.internal.crypto.SealFormat;
-import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.internal.crypto.UnusableObjectException;
 import sh.crit.e2d.internal.etcd.client.EtcdChanges.Revision;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
@@ -28,11 +30,11 @@ import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.incremental.chain.Chain;
 import sh.crit.e2d.snapshot.internal.incremental.merge.MergedChunks;
 import sh.crit.e2d.snapshot.internal.incremental.recorder.PendingRevisions;
+import sh.crit.e2d.snapshot.internal.keys.KeyRing;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.CountedInput;
 import sh.crit.e2d.snapshot.internal.pipeline.CountedOutput;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
-import sh.crit.e2d.snapshot.internal.pipeline.Restore;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.Store;
 import sh.crit.e2d.spi.storage.Upload;
@@ -45,8 +47,7 @@ import sh.crit.e2d.spi.storage.Upload;
  *     detected from its content
  * @param spool the directory for revisions that are too large for the heap
  */
-public record ChunkStore(
-    SnapshotCipher cipher, Optional<Path> caKey, BackupFormat form, Path spool) {
+public record ChunkStore(KeyRing keys, BackupFormat form, Path spool) {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkStore.class);
 
   /** The length of an encrypted object's header. The header's last bytes authenticate it. */
@@ -68,12 +69,35 @@ public record ChunkStore(
    */
   public boolean hasOtherFormThan(Entry base) throws E2dException {
     return encrypted() != base.seal().isPresent()
-        || (encrypted() && base.hasOtherKey(Optional.of(cipher.keyId(caKey.orElseThrow()))));
+        || (encrypted() && base.hasOtherKey(Optional.of(keys.current(base.object()).id())));
+  }
+
+  /** Whether new chunks can follow the given backup with the same encryption. */
+  public boolean canContinue(Entry base) throws E2dException {
+    return encrypted() == base.seal().isPresent() && missingKeys(List.of(base)).isEmpty();
+  }
+
+  /** Returns the backups whose key is not configured, each with the ID of that key. */
+  public Map<Entry, String> missingKeys(List<Entry> backups) throws E2dException {
+    Map<Entry, String> missing = new HashMap<>();
+    for (SealFormat format : SealFormat.values()) {
+      List<Entry> sealed =
+          backups.stream().filter(e -> e.seal().equals(Optional.of(format))).toList();
+      List<String> configured = sealed.isEmpty() ? List.of() : keys.ids(format);
+      for (Entry backup : sealed) {
+        backup
+            .report()
+            .keyId()
+            .filter(id -> !configured.contains(id))
+            .ifPresent(id -> missing.put(backup, id));
+      }
+    }
+    return missing;
   }
 
   /**
    * Writes a chunk. A chunk after an encrypted backup is always encrypted, because readers would
-   * reject it otherwise.
+   * reject it otherwise. It gets that backup's key if possible, so that one key restores both.
    *
    * @param base the backup that the chunk follows
    * @return the chunk's SHA-256
@@ -107,10 +131,12 @@ public record ChunkStore(
       throws IOException, E2dException {
     OutputStream to = new CountedOutput(upload, url);
     if (form.padded()) {
-      return Codecs.packInto(form.packing(), url, cipher.sealPadded(Restore.key(caKey, url), to));
+      BackupKey key = keys.preferring(base.report().keyId(), url);
+      return Codecs.packInto(form.packing(), url, keys.cipher().sealPadded(key, to));
     }
     if (encrypted() || base.seal().isPresent()) {
-      return Codecs.packInto(CompressionSettings.GZIP_STORED, url, seal(url, true, to));
+      return Codecs.packInto(
+          CompressionSettings.GZIP_STORED, url, seal(url, true, base.report().keyId(), to));
     }
     CompressionSettings packing = unencryptedPacking(full);
     return packing.compression() == Compression.ZSTD
@@ -131,11 +157,16 @@ public record ChunkStore(
     };
   }
 
-  /** Encrypts the stream if this node encrypts backups, or if readers expect encryption. */
-  public FinishingOutputStream seal(String url, boolean expected, OutputStream to)
+  /**
+   * Encrypts the stream if this node encrypts backups, or if readers expect encryption.
+   *
+   * @param keyId the key to use instead of the current one, if it is configured
+   */
+  public FinishingOutputStream seal(
+      String url, boolean expected, Optional<String> keyId, OutputStream to)
       throws IOException, E2dException {
     return encrypted() || expected
-        ? cipher.seal(Restore.key(caKey, url), to)
+        ? keys.cipher().seal(keys.preferring(keyId, url), to)
         : Codecs.pack(CompressionSettings.NONE, url, to, 1);
   }
 
@@ -167,16 +198,16 @@ public record ChunkStore(
   }
 
   private InputStream open(String url, BufferedInputStream in) throws IOException, E2dException {
-    Path key = Restore.key(caKey, url);
+
     in.mark(HEADER_BYTES);
     try {
-      return cipher.open(SealFormat.SEALED, key, url, in);
+      return keys.open(SealFormat.SEALED, url, in);
     } catch (UnusableObjectException e) {
       if (e.error().code() != ErrorCode.SNAPSHOT_UNSUPPORTED) {
         throw e;
       }
       in.reset();
-      throw isAltered(key, url, in.readNBytes(HEADER_BYTES))
+      throw isAltered(url, in.readNBytes(HEADER_BYTES))
           ? UnusableObjectException.damaged(url, "is damaged: its header was altered")
           : ChunkReader.newer(url);
     }
@@ -187,7 +218,7 @@ public record ChunkStore(
    * It is corrupt if no newer e2d could write that version, or if the header authenticates once its
    * version is replaced by a known one.
    */
-  private boolean isAltered(Path key, String url, byte[] header) throws IOException, E2dException {
+  private boolean isAltered(String url, byte[] header) throws IOException, E2dException {
     int found = ByteBuffer.wrap(header).getInt(SealFormat.SEALED.magic().length);
     if (found <= SealFormat.SEALED.newestVersion() || found > HIGHEST_VERSION) {
       return true;
@@ -195,7 +226,7 @@ public record ChunkStore(
     for (int version = 1; version <= SealFormat.SEALED.newestVersion(); version++) {
       ByteBuffer.wrap(header).putInt(SealFormat.SEALED.magic().length, version);
       try {
-        cipher.open(SealFormat.SEALED, key, url, new ByteArrayInputStream(header)).close();
+        keys.open(SealFormat.SEALED, url, new ByteArrayInputStream(header)).close();
         return true;
       } catch (UnusableObjectException e) {
         LOG.debug("it is not of encryption version {}: {}", version, e.getMessage());

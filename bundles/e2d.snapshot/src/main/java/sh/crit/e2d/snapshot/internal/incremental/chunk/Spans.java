@@ -22,13 +22,16 @@ public record Spans(Chains chains) {
 
   /**
    * Returns the latest span of the current timeline; empty if there is no good backup. A backup or
-   * change that was stored while a clock was ahead is treated as a gap.
+   * change that was stored while a clock was ahead is treated as a gap, and so is a backup that no
+   * configured key opens.
    */
   public Optional<Span> latest(Catalog catalog, Listing listing, Instant now) throws E2dException {
     WrongTimes times = new WrongTimes(listing, now);
     Optional<Entry> newest = listing.best();
+    Map<Entry, String> locked = chains.copies().chunks().missingKeys(listing.entries());
     List<Entry> backups =
         listing.entries().stream()
+            .filter(e -> !locked.containsKey(e))
             .filter(e -> newest.get().sameTimeline(e) && !e.isContradicted())
             .sorted(Entry.BY_REVISION)
             .toList();
@@ -50,6 +53,14 @@ public record Spans(Chains chains) {
       span = Optional.of(ended ? begun : whole);
     }
     return span;
+  }
+
+  /** Returns the IDs of the keys that backups need, but that are not configured. */
+  public List<String> missingKeys(Listing listing) throws E2dException {
+    return chains.copies().chunks().missingKeys(listing.entries()).values().stream()
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   /**

@@ -222,9 +222,7 @@ class ChainHarmTest {
     Path last = chain(true).get(3);
     byte[] unencrypted;
     try (InputStream in = Files.newInputStream(last);
-        InputStream opened =
-            SampleSnapshots.CIPHER.open(
-                SealFormat.SEALED, SampleSnapshots.KEY.orElseThrow(), last.toString(), in)) {
+        InputStream opened = SampleSnapshots.keys().open(SealFormat.SEALED, last.toString(), in)) {
       unencrypted = opened.readAllBytes();
     }
     replace(last, unencrypted);

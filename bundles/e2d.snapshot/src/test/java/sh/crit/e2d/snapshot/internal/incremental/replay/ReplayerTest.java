@@ -103,7 +103,7 @@ class ReplayerTest {
   void aPlainChunkInPlaceOfTheCheckedOneDoesNotCount() throws Exception {
     Path file = bench.chunkFiles().get(0);
     try (var sealed = Files.newInputStream(file);
-        var plain = SampleSnapshots.CIPHER.open(SealFormat.SEALED, bench.caKey, "chunk", sealed)) {
+        var plain = SampleSnapshots.keys().open(SealFormat.SEALED, "chunk", sealed)) {
       Files.write(file, plain.readAllBytes());
     }
     List<Long> told = new ArrayList<>();

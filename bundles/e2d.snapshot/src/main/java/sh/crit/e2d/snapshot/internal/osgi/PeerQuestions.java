@@ -12,19 +12,23 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.internal.node.NodeStatusView;
-import sh.crit.e2d.snapshot.internal.store.ClusterTraffic;
 
-/** Exchanges statistics on the backup store's traffic with the other nodes. Thread-safe. */
-final class TrafficQuestions {
-  private static final String TOPIC = "store-traffic";
+/** Asks the other nodes the question of one topic, and answers theirs. Thread-safe. */
+final class PeerQuestions {
+
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final long PRESENCE = Duration.ofSeconds(6).toNanos();
 
   private final Map<Questions, Gossip.Subscription> served = new ConcurrentHashMap<>();
 
-  void serve(Questions questions, ClusterTraffic traffic) {
-    served.put(
-        questions, questions.answer(TOPIC, Questions.Asker.ANYBODY, text -> traffic.answer()));
+  private final String topic;
+
+  PeerQuestions(String topic) {
+    this.topic = topic;
+  }
+
+  void serve(Questions questions, Questions.Responder responder) {
+    served.put(questions, questions.answer(topic, Questions.Asker.ANYBODY, responder));
   }
 
   void leave(Questions questions) {
@@ -52,7 +56,7 @@ final class TrafficQuestions {
     Optional<Questions> questions = questions();
     for (PeerSighting peer : sightings) {
       if (questions.isPresent() && System.nanoTime() - peer.lastSeenNanos() < PRESENCE) {
-        replies.put(peer.info().name(), questions.get().ask(peer.info(), TOPIC, "", TIMEOUT));
+        replies.put(peer.info().name(), questions.get().ask(peer.info(), topic, "", TIMEOUT));
       } else if (members.isEmpty()) {
         answers.put(peer.info().name(), "");
       }
