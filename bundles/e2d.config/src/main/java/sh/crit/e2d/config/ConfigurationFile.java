@@ -37,7 +37,7 @@ public final class ConfigurationFile implements Call.Editor {
   private static final Pattern NAMES_FILES =
       Pattern.compile(
           "dataDir|tls\\.(.*(Cert|Key)|clients)|etcd\\.(binary|flags|rootPasswordFile)|companion\\..*"
-              + "|alerts\\.command|bundle\\.passphraseFile|plugins\\.signers");
+              + "|alerts\\.command|bundle\\.passphraseFile|plugins\\.signers|snapshot\\.keyFile");
 
   private final ConfigurationSource source;
   private final Map<String, String> environment;

@@ -163,7 +163,6 @@ enum BrokenBrains implements DecisionMaker {
           spec.readingLifetime(),
           false,
           true,
-          true,
           "",
           false,
           false);

@@ -27,6 +27,7 @@ public final class Exporter {
           Map.entry(Keys.SERVER_KEY, "server.key"),
           Map.entry(Keys.PEER_CERT, "peer.crt"),
           Map.entry(Keys.PEER_KEY, "peer.key"),
+          Map.entry(Keys.PEER_CA_CERT, "peer-ca.crt"),
           Map.entry(Keys.ROOT_PASSWORD_FILE, "root-password.key"),
           Map.entry(Keys.PLUGINS_SIGNERS, "plugins.pem"),
           Map.entry(Keys.S3_CA_CERT, "s3-ca.crt"),

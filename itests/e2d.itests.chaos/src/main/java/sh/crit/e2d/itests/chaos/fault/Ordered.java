@@ -89,6 +89,9 @@ final class Ordered {
   private static void give(Scene scene, ChaosNode node, String... words) {
     if (scene.isAlone()) {
       insist(node, words);
+      if (!node.e2d("audit").output().contains(words[0])) {
+        scene.violate("the audit log of " + node.name() + " lacks " + words[0]);
+      }
     } else if (!node.order(words)) {
       scene.say(node.name() + " has refused " + words[0]);
     }

@@ -1,5 +1,8 @@
 package sh.crit.e2d.itests.chaos.net;
 
+import java.util.List;
+import java.util.stream.IntStream;
+
 /** The kind of addresses that all hosts of a network have, and nothing else but loopback. */
 public enum Family {
   IPV4("10.77.0.", "/24", ""),
@@ -13,6 +16,11 @@ public enum Family {
     this.prefix = prefix;
     this.mask = mask;
     this.flags = flags;
+  }
+
+  /** Returns every address that a host may get. */
+  public List<String> addresses() {
+    return IntStream.range(1, 255).mapToObj(this::address).toList();
   }
 
   String address(int number) {

@@ -37,7 +37,11 @@ public enum Factor {
   /** Whether the companions save a file that changes. */
   FILES("off", "on"),
   /** Whether the companions find their etcd through its environment file. */
-  ENVFILE("off", "on");
+  ENVFILE("off", "on"),
+  /** Who issues the members' certificates. The nodes do not have a company's CA key. */
+  ISSUER("e2d", "company"),
+  /** Whether the backups have a key of their own. */
+  KEYFILE("off", "on");
 
   /** The size of the database that is never drawn, because it takes minutes to fill. */
   private static final String HUGE = "2000MB";

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 public final class Senseless {
   /** What {@link #isSensible} demands. */
   public static final String SET_UPS =
-      "encryption=on needs tls=on and backups=on; store=s3 needs backups=on; companions need backups=on and a member each, and go without size=5, spares, checks, platform, zones and volumes; files=on needs companions and encryption=on; envfile=on needs companions";
+      "encryption=on needs backups=on, and keyfile=on or tls=on with issuer=e2d; keyfile=on needs encryption=on; issuer=company needs tls=on and no companions; store=s3 needs backups=on; companions need backups=on and a member each, and go without size=5, spares, checks, platform, zones and volumes; files=on needs companions and encryption=on; envfile=on needs companions";
 
   private static final String UPGRADES = "upgrade-and-loss owner-upgrade cut-upgrade";
 
@@ -94,9 +94,12 @@ public final class Senseless {
 
   private Senseless() {}
 
-  /** Only backups are encrypted, and their key is derived from that of the CA. */
   static boolean isSensible(SetUp setUp) {
-    return (!setUp.has(Factor.ENCRYPTION) || (setUp.has(Factor.TLS) && setUp.has(Factor.BACKUPS)))
+    boolean hasKey =
+        setUp.has(Factor.KEYFILE) || (setUp.has(Factor.TLS) && !setUp.has(Factor.ISSUER));
+    return (!setUp.has(Factor.ENCRYPTION) || (hasKey && setUp.has(Factor.BACKUPS)))
+        && (!setUp.has(Factor.KEYFILE) || setUp.has(Factor.ENCRYPTION))
+        && (!setUp.has(Factor.ISSUER) || (setUp.has(Factor.TLS) && !setUp.has(Factor.COMPANIONS)))
         && (!setUp.has(Factor.STORE) || setUp.has(Factor.BACKUPS))
         && (!setUp.has(Factor.COMPANIONS) || suitsCompanions(setUp))
         && (!setUp.has(Factor.FILES)

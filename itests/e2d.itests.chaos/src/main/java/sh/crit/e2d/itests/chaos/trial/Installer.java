@@ -95,7 +95,7 @@ final class Installer {
     int megabytes = 1000 + 10 * setUp.number(Factor.DATABASE);
     ChaosCluster cluster =
         new ChaosCluster(
-            new Network(setUp.has(Factor.FAMILY) ? Family.IPV6 : Family.IPV4),
+            new Network(family()),
             home,
             dir,
             owner.isPresent() ? size : Math.max(nodes, Math.min(size + 2, 5)),
@@ -133,10 +133,7 @@ final class Installer {
     if (setUp.has(Factor.VOLUMES)) {
       cluster.set("cluster.keepVolumes", true);
     }
-    if (setUp.has(Factor.TLS)) {
-      cluster.set("tls.caCert", dir.resolve("pki/ca.crt"));
-      cluster.set("tls.caKey", dir.resolve("pki/ca.key"));
-    }
+    configureKeys(cluster);
     if (setUp.has(Factor.PASSWORDS)) {
       Path file = Trees.write(dir.resolve("root-password"), root.password());
       Commands.run(List.of(), "chmod 600 " + file);
@@ -147,6 +144,36 @@ final class Installer {
       cluster.set("snapshot.interval", "1h");
       cluster.set("snapshot.deltaInterval", "1s");
       cluster.set("snapshot.encryption", setUp.has(Factor.ENCRYPTION));
+    }
+  }
+
+  private Family family() {
+    return setUp.has(Factor.FAMILY) ? Family.IPV6 : Family.IPV4;
+  }
+
+  private void configureKeys(ChaosCluster cluster) {
+    Path pki = dir.resolve("pki");
+    if (setUp.has(Factor.TLS)) {
+      cluster.set("tls.caCert", pki.resolve("ca.crt"));
+    }
+    if (setUp.has(Factor.ISSUER)) {
+      // One certificate serves all machines, whichever addresses they get.
+      Commands.run(
+          List.of("env", "-C", pki.toString()),
+          "openssl req -x509 -config /dev/null -newkey rsa:2048 -nodes -days 365 -subj /CN=member -CA ca.crt -CAkey ca.key -keyout member.key -out member.crt"
+              + " -addext extendedKeyUsage=serverAuth,clientAuth -addext subjectAltName=IP:"
+              + String.join(",IP:", family().addresses()));
+      for (String side : List.of("server", "peer")) {
+        cluster.set("tls." + side + "Cert", pki.resolve("member.crt"));
+        cluster.set("tls." + side + "Key", pki.resolve("member.key"));
+      }
+    } else if (setUp.has(Factor.TLS)) {
+      cluster.set("tls.caKey", pki.resolve("ca.key"));
+    }
+    if (setUp.has(Factor.KEYFILE)) {
+      Commands.run(
+          List.of(), home.resolve("bin/e2d") + " keys generate " + dir.resolve("backup.keys"));
+      cluster.set("snapshot.keyFile", dir.resolve("backup.keys"));
     }
   }
 
@@ -192,6 +219,9 @@ final class Installer {
     List<String> flags = new ArrayList<>();
     if (setUp.has(Factor.DATABASE)) {
       flags.addAll(List.of("quota-backend-bytes: 8GB", "snapshot-count: 1000"));
+    }
+    if (setUp.has(Factor.ISSUER)) {
+      flags.add("peer-cert-allowed-cn: member");
     }
     if (setUp.has(Factor.CHECKS)) {
       boolean old = List.of("3.4", "3.5").contains(setUp.get(Factor.ETCD));
