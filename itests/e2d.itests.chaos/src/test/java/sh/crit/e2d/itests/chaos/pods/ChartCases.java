@@ -18,6 +18,7 @@ public final class ChartCases {
   private ChartCases(List<String> names) {
     cases.put("update", () -> new ReleaseCases(cluster, "etcd", false).updates());
     cases.put("resize", () -> new ReleaseCases(cluster, "resized-etcd", true).resizes());
+    cases.put("company-ca", () -> new CompanyCase(cluster).play());
     cases.put("move", () -> new MoveCases(cluster, "three-etcd").inPlace());
     cases.put("move-single", () -> new MoveCases(cluster, "one-etcd").single());
     cases.put("move-snapshot", () -> new MoveCases(cluster, "saved-etcd").bySnapshot());

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -79,6 +80,31 @@ final class HelmRelease {
               && pods.stream()
                   .allMatch(pod -> pod.revision().equals(set.text("status.updateRevision")));
         });
+  }
+
+  /** Kills all pods, and waits for new ones. */
+  void replaceAll(boolean withVolumes) {
+    List<PlayedPod> pods = pods();
+    takeDown(pods);
+    for (PlayedPod pod : pods) {
+      if (withVolumes) {
+        cluster.api.send("DELETE", CORE + "/persistentvolumeclaims/data-" + pod.name, "");
+      }
+      cluster.api.send("DELETE", CORE + "/pods/" + pod.name, "");
+    }
+    cluster.journal.await(
+        "new pods and their claims",
+        () ->
+            Collections.disjoint(pods, pods())
+                && pods.stream()
+                    .allMatch(pod -> cluster.kubelet.volume("data-" + pod.name).isPresent()));
+    cluster.kubelet.down.clear();
+    awaitSettled();
+  }
+
+  void takeDown(List<PlayedPod> pods) {
+    pods.forEach(pod -> cluster.kubelet.down.add(pod.name));
+    cluster.journal.await("the death of pods", () -> pods.stream().noneMatch(PlayedPod::running));
   }
 
   /** Starts clients that have the chart's certificate, and check the name of the Service. */

@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import sh.crit.e2d.itests.harness.Commands;
@@ -85,7 +84,7 @@ final class ReleaseCases {
   private void updateToMissingImage() {
     List<Member> members = clients.members();
     List<PlayedPod> good = new ArrayList<>(release.pods());
-    takeDown(good.subList(0, 1));
+    release.takeDown(good.subList(0, 1));
     release.upgrade("image.tag=" + PlayedPod.MISSING_TAG);
     assertLeftAlone(good.subList(1, good.size()));
     cluster.kubelet.down.clear();
@@ -106,7 +105,7 @@ final class ReleaseCases {
     assertWhole();
     List<PlayedPod> pods = release.pods();
     journal.say(pods.get(0).attempt("e2d", "move-leader", pods.get(4).name).output().strip());
-    takeDown(pods.subList(1, 2));
+    release.takeDown(pods.subList(1, 2));
     release.helm("rollback");
     journal.await("the end of two pods", () -> release.pods().size() == 3);
     clients.awaitWrites();
@@ -141,7 +140,7 @@ final class ReleaseCases {
 
   private void killAll() {
     List<Member> members = clients.members();
-    clients.duringOutage(() -> replaceAll(false));
+    clients.duringOutage(() -> release.replaceAll(false));
     assertSame(members);
   }
 
@@ -151,7 +150,7 @@ final class ReleaseCases {
     clients.awaitWrites();
     clients.duringRestore(() -> {
       Waits.pass(Duration.ofSeconds(10));
-      replaceAll(true);
+      release.replaceAll(true);
     });
     assertWhole();
   }
@@ -190,30 +189,6 @@ final class ReleaseCases {
         "backup.s3.region=us-east-1,backup.s3.pathStyle=true,config.snapshot.deltaInterval=2s",
         "backup.credentials.AWS_ACCESS_KEY_ID=" + RealS3.KEY,
         "backup.credentials.AWS_SECRET_ACCESS_KEY=" + RealS3.SECRET);
-  }
-
-  private void replaceAll(boolean withVolumes) {
-    List<PlayedPod> pods = release.pods();
-    takeDown(pods);
-    for (PlayedPod pod : pods) {
-      if (withVolumes) {
-        cluster.api.send("DELETE", CORE + "/persistentvolumeclaims/data-" + pod.name, "");
-      }
-      cluster.api.send("DELETE", CORE + "/pods/" + pod.name, "");
-    }
-    journal.await(
-        "new pods and their claims",
-        () ->
-            Collections.disjoint(pods, release.pods())
-                && pods.stream()
-                    .allMatch(pod -> cluster.kubelet.volume("data-" + pod.name).isPresent()));
-    cluster.kubelet.down.clear();
-    release.awaitSettled();
-  }
-
-  private void takeDown(List<PlayedPod> pods) {
-    pods.forEach(pod -> cluster.kubelet.down.add(pod.name));
-    journal.await("the death of pods", () -> pods.stream().noneMatch(PlayedPod::running));
   }
 
   private void assertLeftAlone(List<PlayedPod> pods) {
