@@ -73,8 +73,8 @@ public final class AuditCommand implements Command {
       return own.and(AuditView.without("other nodes", why), limit);
     }
     AuditView all = own;
-    for (OtherNode node :
-        OtherNode.all(find(NodeService.class).map(NodeService::nodeStatus), find(Gossip.class))) {
+    for (AskedNode node :
+        AskedNode.all(find(NodeService.class).map(NodeService::nodeStatus), find(Gossip.class))) {
       AuditView share =
           AuditQuestions.fetch(
               node.name(), (topic, text) -> node.ask(questions.get(), topic, text), limit);

@@ -79,7 +79,7 @@ public final class ReportComponent implements Reports {
             status.map(NodeStatusView::node).orElse("this node"), own()::read));
     find(Questions.class)
         .ifPresent(questions ->
-            OtherNode.all(status, find(Gossip.class))
+            AskedNode.all(status, find(Gossip.class))
                 .forEach(node -> sources.add(ReportQuestions.source(questions, node))));
     return ReportArchive.write(sources, archive);
   }

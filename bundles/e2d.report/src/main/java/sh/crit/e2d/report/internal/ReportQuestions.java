@@ -20,7 +20,7 @@ final class ReportQuestions {
     return ViewJson.write(own.read(String.valueOf(wanted.file()), wanted.position()));
   }
 
-  static ReportArchive.Source source(Questions questions, OtherNode node) {
+  static ReportArchive.Source source(Questions questions, AskedNode node) {
     return new ReportArchive.Source(
         node.name(),
         (file, position) -> {

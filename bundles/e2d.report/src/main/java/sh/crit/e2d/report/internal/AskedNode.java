@@ -17,18 +17,18 @@ import sh.crit.e2d.internal.node.NodeStatusView;
  *
  * @param peer the node's last known state; empty if this node has never reached it
  */
-record OtherNode(String name, Optional<NodeInfo> peer) {
+record AskedNode(String name, Optional<NodeInfo> peer) {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /** A node that is not a member is left out once it has been unreachable this long. */
   private static final Duration GONE = Duration.ofSeconds(30);
 
   /** Returns all other members and the nodes that were reachable recently, sorted by name. */
-  static List<OtherNode> all(Optional<NodeStatusView> status, Optional<Gossip> gossip) {
+  static List<AskedNode> all(Optional<NodeStatusView> status, Optional<Gossip> gossip) {
     Map<String, String> members = members(status, gossip);
-    Map<String, OtherNode> byUrl = new HashMap<>();
+    Map<String, AskedNode> byUrl = new HashMap<>();
     members.forEach((url, name) ->
-        byUrl.put(url, new OtherNode(name.isEmpty() ? url : name, Optional.empty())));
+        byUrl.put(url, new AskedNode(name.isEmpty() ? url : name, Optional.empty())));
     long now = System.nanoTime();
     gossip.map(Gossip::sightings).orElse(List.of()).stream()
         .filter(each ->
@@ -37,9 +37,9 @@ record OtherNode(String name, Optional<NodeInfo> peer) {
                 || members.containsKey(each.info().peerUrl()))
         .sorted(Comparator.comparingLong(each -> each.lastSeenNanos() - now))
         .map(PeerSighting::info)
-        .forEach(peer -> byUrl.put(peer.peerUrl(), new OtherNode(peer.name(), Optional.of(peer))));
+        .forEach(peer -> byUrl.put(peer.peerUrl(), new AskedNode(peer.name(), Optional.of(peer))));
     byUrl.remove(status.map(NodeStatusView::peerUrl).orElse(""));
-    return byUrl.values().stream().sorted(Comparator.comparing(OtherNode::name)).toList();
+    return byUrl.values().stream().sorted(Comparator.comparing(AskedNode::name)).toList();
   }
 
   /** Returns the names of the members by their peer URLs; empty if they are not known. */
