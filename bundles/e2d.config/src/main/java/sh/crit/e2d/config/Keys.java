@@ -221,7 +221,7 @@ public final class Keys {
           .defaultInWords("generated")
           .inAlpha("serverCert")
           .effect(Effect.IN_TURN)
-          .property("serverCert", Pid.ETCD, Pid.CERTIFICATES)
+          .property("serverCert", Pid.ETCD, Pid.CERTIFICATES, Pid.GOSSIP)
           .property("cert", Pid.DB, Pid.WEB)
           .means("Certificate file that etcd presents to clients.");
 

@@ -105,7 +105,7 @@ class PidPropertiesTest {
                 "peerKey",
                 "peerCaCert",
                 "portRules",
-                "clientTls"),
+                "serverCert"),
             "sh.crit.e2d.discovery.static",
             Set.of("initialPeers", "gossipPort"),
             "sh.crit.e2d.shell",

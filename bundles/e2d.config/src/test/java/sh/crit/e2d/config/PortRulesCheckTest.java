@@ -77,14 +77,17 @@ class PortRulesCheckTest {
   }
 
   @Test
-  void onlyAnEarlierEtcdReadsPem() throws Exception {
+  void theVersionOfEtcdDecidesOnPemAndOnLists() throws Exception {
     Files.writeString(list, PemFile.block("X509 CRL", Files.readAllBytes(pki.revoke(list))));
     assertListErrors("openssl crl -in " + list + " -outform DER");
     NodeFiles files = new NodeFiles(dir.resolve("data"));
     Files.createDirectories(files.member());
     Files.createDirectories(files.home());
-    Files.writeString(files.etcdLaunch(), "1\netcd Version: 3.5.30\n");
+    Files.writeString(files.etcdLaunch(), "1\netcd Version: 3.5.15\n");
     assertListErrors();
+    assertErrors("peer-cert-allowed-cn: 'db1,db2'", new Occasion.Start());
+    Files.writeString(files.etcdLaunch(), "1\netcd Version: 3.5.14\n");
+    assertErrors("peer-cert-allowed-cn: 'db1,db2'", new Occasion.Start(), "as one name");
   }
 
   @Test

@@ -73,7 +73,7 @@ public final class GossipComponent implements Gossip, Questions, PeerCertificate
     this.etcdKeys = new ServiceTracker<>(context, EtcdKeys.class, null);
     if (node.state().secured()) {
       NodeMemory.ofNode(context::getProperty)
-          .ifPresent(memory -> startFallback(memory, settings, config.clientTls()));
+          .ifPresent(memory -> startFallback(memory, settings, !config.serverCert().isBlank()));
     }
   }
 
@@ -85,13 +85,14 @@ public final class GossipComponent implements Gossip, Questions, PeerCertificate
     }
     cluster.open();
     etcdKeys.open();
-    Path member = new NodeFiles(memory.dataDir()).member();
+    NodeFiles files = new NodeFiles(memory.dataDir());
     PlainFallback rule =
         new PlainFallback(
             node,
             new GossipMarker(cluster::getService, etcdKeys::getService, clientTls),
             memory.securedGossip(),
-            () -> Files.exists(member),
+            Files.exists(files.state()),
+            () -> Files.exists(files.member()),
             System::nanoTime);
     Thread.ofPlatform()
         .daemon()

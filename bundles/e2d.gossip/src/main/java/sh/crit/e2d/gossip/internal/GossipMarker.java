@@ -32,11 +32,7 @@ record GossipMarker(Supplier<EtcdCluster> cluster, Supplier<EtcdKeys> keys, bool
   @Override
   public Optional<Boolean> isMarked(String url) {
     String secure = clientTls ? url.replaceFirst("^http:", "https:") : url;
-    return call((cluster, keys) -> {
-      // This fails within the deadline if no etcd is there, whereas the read would be retried.
-      cluster.status(secure, DEADLINE);
-      return keys.get(List.of(secure), KEY).isPresent();
-    });
+    return call((_, keys) -> keys.exists(secure, KEY, DEADLINE));
   }
 
   @Override

@@ -144,7 +144,7 @@ final class GossipNode implements Gossip, PeerCertificates, AutoCloseable {
     return sightings.peerNames();
   }
 
-  /** Whether a node has answered this one recently that it has no TLS. */
+  /** Whether a node that this one has called recently could be reached only without TLS. */
   boolean hasPlainPeer() {
     return mismatches.hasPlainPeer();
   }

@@ -3,6 +3,7 @@ package sh.crit.e2d.gossip.internal;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import sh.crit.e2d.api.error.E2dException;
@@ -58,7 +59,10 @@ record GossipSettings(
         new PortTrust(
             Path.of(config.peerCaCert().isBlank() ? config.caCert() : config.peerCaCert()),
             PortRules.ofPeers(List.of(config.portRules()))),
-        Path.of(config.caCert()));
+        Stream.of(config.caCert(), config.serverCert())
+            .filter(file -> !file.isBlank())
+            .map(Path::of)
+            .toList());
   }
 
   private static HostPort address(String key, String host, int port) throws E2dException {
@@ -108,8 +112,8 @@ record GossipSettings(
     @AttributeDefinition(description = "etcd's flags that restrict certificates, name=value")
     String[] portRules() default {};
 
-    @AttributeDefinition(description = "Whether etcd serves clients with TLS")
-    boolean clientTls() default false;
+    @AttributeDefinition(description = "PEM file of etcd's server certificate; empty for none")
+    String serverCert() default "";
 
     @AttributeDefinition(description = "Whether nodes that are secured differently are accepted")
     boolean plaintext();

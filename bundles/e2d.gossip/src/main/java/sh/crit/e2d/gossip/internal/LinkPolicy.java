@@ -1,5 +1,6 @@
 package sh.crit.e2d.gossip.internal;
 
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -7,6 +8,7 @@ import java.util.function.LongSupplier;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.gossip.internal.link.PeerIdentity;
 import sh.crit.e2d.gossip.internal.link.Security;
+import sh.crit.e2d.internal.gossip.PeerCertificates;
 import sh.crit.e2d.transport.tls.CertificateNames;
 
 /** Knows which connections a node's gossip accepts at the moment. Thread-safe. */
@@ -101,9 +103,13 @@ final class LinkPolicy {
   }
 
   private void readPeerName() {
+    // A node with a CA key may vote for a new cluster before it has issued its certificate.
     settings
         .peerCert()
-        .flatMap(files -> CertificateNames.commonName(files.cert()))
+        .flatMap(files ->
+            settings.caKey().isPresent() && Files.notExists(files.cert())
+                ? Optional.of(PeerCertificates.ISSUED_NAME)
+                : CertificateNames.commonName(files.cert()))
         .ifPresent(name -> peerName = Optional.of(name));
   }
 }

@@ -24,9 +24,9 @@ import sh.crit.e2d.internal.cluster.PeerSighting;
  * with e2d 1.1.0, which secures gossip only with a CA key. Used by one thread.
  *
  * <p>Once all members speak TLS, a marker is written to etcd. Each node saves that, and refuses
- * plain gossip from then on. Until then, a node with data allows it. An empty node allows it only
- * while another node has no TLS, and an etcd that is reached with TLS lacks the marker. So the
- * nodes of a new cluster never allow it.
+ * plain gossip from then on. Until then, a node that has run 1.1.0 allows it. Any other node allows
+ * it only while a peer cannot be reached with TLS, and an etcd that is reached with TLS lacks the
+ * marker. So the nodes of a new cluster never allow it.
  */
 final class PlainFallback {
   private static final Logger LOG = LoggerFactory.getLogger(PlainFallback.class);
@@ -43,12 +43,18 @@ final class PlainFallback {
   private static final Duration WHILE_SERVING = Duration.ofSeconds(2);
   private static final Duration WHEN_SECURED = Duration.ofMinutes(1);
 
+  /** The saved value of a node that has never run 1.1.0, until it sees the marker. */
+  private static final String PENDING = "pending";
+
+  private static final String SECURED = "secured";
+
   private final GossipNode node;
   private final Etcd etcd;
   private final NodeMemory.Fact saved;
   private final BooleanSupplier hasData;
   private final LongSupplier clock;
   private boolean ended;
+  private boolean hadData;
   private long confirmedNanos;
 
   /** The calls to etcd. Each takes a client URL. */
@@ -63,10 +69,16 @@ final class PlainFallback {
     Optional<List<Member>> members(String url);
   }
 
+  /**
+   * Decides how the node begins.
+   *
+   * @param hasRun whether any e2d has run on this node before
+   */
   PlainFallback(
       GossipNode node,
       Etcd etcd,
       NodeMemory.Fact saved,
+      boolean hasRun,
       BooleanSupplier hasData,
       LongSupplier clock) {
     this.node = node;
@@ -74,14 +86,19 @@ final class PlainFallback {
     this.saved = saved;
     this.hasData = hasData;
     this.clock = clock;
-    this.ended = saved.recall().isPresent();
-    if (!ended && hasData.getAsBoolean()) {
+    Optional<String> value = saved.recall();
+    this.ended = value.equals(Optional.of(SECURED));
+    if (value.isEmpty() && hasRun && hasData.getAsBoolean()) {
       admit();
+    } else if (value.isEmpty()) {
+      save(saved, PENDING);
     }
   }
 
   /** Takes one step, and returns the pause until the next. */
   Duration review() {
+    // A member must not lose its peers while a restore has moved its data aside.
+    hadData |= hasData.getAsBoolean();
     Optional<NodeInfo> self = node.published();
     if (self.isEmpty()) {
       return WHILE_EMPTY;
@@ -92,10 +109,10 @@ final class PlainFallback {
         return serving(self.get(), marked.get());
       }
     }
-    if (!ended && (isSecured() ? node.hasPlainPeer() : !hasData.getAsBoolean())) {
+    if (!ended && (isSecured() ? node.hasPlainPeer() : !hadData)) {
       followOthers(self.get());
     }
-    return ended || hasData.getAsBoolean() ? WHILE_SERVING : WHILE_EMPTY;
+    return ended || hadData ? WHILE_SERVING : WHILE_EMPTY;
   }
 
   private Duration serving(NodeInfo self, boolean marked) {
@@ -116,8 +133,12 @@ final class PlainFallback {
 
   /** Saves that the node's gossip is secured, so that no later start allows plain gossip. */
   static void save(NodeMemory.Fact saved) {
+    save(saved, SECURED);
+  }
+
+  private static void save(NodeMemory.Fact saved, String value) {
     try {
-      saved.keep("true");
+      saved.keep(value);
     } catch (IOException e) {
       LOG.warn("cannot save that gossip is secured: {}", FileErrors.reason(e));
     }

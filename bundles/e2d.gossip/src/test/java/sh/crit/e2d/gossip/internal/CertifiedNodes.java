@@ -35,7 +35,7 @@ final class CertifiedNodes implements AutoCloseable {
         issuer.cert(name),
         issuer.key(name),
         new PortTrust(peerPki.caCert, PortRules.ofPeers(flags)),
-        pki.caCert);
+        List.of(pki.caCert));
   }
 
   /** Issues a certificate for the address of a seed. */

@@ -29,6 +29,8 @@ class PlainFallbackTest {
   @TempDir Path dir;
   private final Etcds etcds = new Etcds();
   private final AtomicLong clock = new AtomicLong();
+  private boolean hasRun = true;
+  private boolean hasData = true;
   private CertifiedNodes nodes;
   private NodeMemory.Fact saved;
 
@@ -73,7 +75,7 @@ class PlainFallbackTest {
     if (serving) {
       node.publish(SampleNodes.serving(node.published().orElseThrow()));
     }
-    return new PlainFallback(node, etcds, saved, () -> serving, clock::get);
+    return new PlainFallback(node, etcds, saved, hasRun, () -> serving && hasData, clock::get);
   }
 
   @Test
@@ -147,6 +149,38 @@ class PlainFallbackTest {
     rule.review();
     assertTrue(node.state().secured());
     awaitProblem(node, "its gossip has no TLS");
-    assertEquals(Optional.empty(), saved.recall());
+    assertEquals(Optional.of("pending"), saved.recall());
+  }
+
+  @Test
+  void aNodeThatAdoptsDataAllowsNoPlainGossip() throws Exception {
+    hasRun = false;
+    GossipNode node = nodes.start("n1", 0);
+    rule(node, true).review();
+    hasRun = true;
+    rule(node, true).review();
+    assertTrue(node.state().secured());
+  }
+
+  @Test
+  void aRestoreDoesNotCutAMemberOff() throws Exception {
+    GossipNode node = nodes.start("n1", 0);
+    PlainFallback rule = rule(node, true);
+    rule.review();
+    hasData = false;
+    etcds.up = false;
+    clock.addAndGet(Duration.ofHours(1).toNanos());
+    rule.review();
+    assertFalse(node.state().secured());
+  }
+
+  @Test
+  void anEmptyNodeJoinsMembersThatDistrustItsAddress() throws Exception {
+    nodes.start("n1", 0).admitPlain();
+    nodes.pki.issueLikeHelm("n3", "192.0.2.1");
+    GossipNode node = nodes.start("n3", 2, nodes.files(nodes.pki, "n3"));
+    PlainFallback rule = rule(node, false);
+    await().atMost(PATIENCE).until(() -> rule.review() != null && !node.state().secured());
+    awaitHeard(node, "n1");
   }
 }

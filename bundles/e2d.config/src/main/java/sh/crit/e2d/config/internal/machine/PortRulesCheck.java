@@ -1,19 +1,18 @@
 package sh.crit.e2d.config.internal.machine;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
-import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.MessageText;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.internal.files.NodeFiles;
@@ -31,8 +30,8 @@ import sh.crit.e2d.transport.tls.RevocationList;
  */
 public record PortRulesCheck(
     LoadResult.Loaded loaded, Occasion occasion, boolean etcdRuns, Problems problems) {
-  /** The line of {@link NodeFiles#etcdLaunch} for an etcd that also reads PEM and version 1. */
-  private static final Pattern LENIENT_ETCD = Pattern.compile("etcd Version: 3\\.[45]\\..*");
+  /** The beginning of the line in {@link NodeFiles#etcdLaunch} that has the version. */
+  private static final String VERSION = "etcd Version: ";
 
   /** Reports the mistakes. */
   public void check() {
@@ -46,6 +45,8 @@ public record PortRulesCheck(
             .toList();
     PortRules ofPeers = PortRules.ofPeers(flags);
     List<X509Certificate> peer = chain(Keys.PEER_CERT);
+    PortRules.problemOf(flags, etcdVersion())
+        .ifPresent(why -> problems.add(!etcdRuns, loaded.origin(Keys.ETCD_FLAGS), why));
     PortRules.ofClients(flags).revocations().ifPresent(file -> revocations(file, Keys.SERVER_CERT));
     ofPeers.revocations().ifPresent(file -> revocations(file, Keys.PEER_CERT));
     if (!peer.isEmpty() && configuration.requiredClusterSize() > 1) {
@@ -54,35 +55,36 @@ public record PortRulesCheck(
   }
 
   private void revocations(Path file, Key<Optional<Path>> own) {
-    ValueOrigin origin = loaded.origin(Keys.ETCD_FLAGS);
     if (!file.isAbsolute()) {
-      problems.warn(origin, file + " is relative; write an absolute path");
-      return;
-    }
-    try {
-      RevocationList list = RevocationList.read(file);
-      list.problem(file).ifPresent(why -> problems.add(!etcdRuns && !isEtcdLenient(), origin, why));
-      if (chain(own).stream()
-          .map(X509Certificate::getSerialNumber)
-          .anyMatch(list.serials()::contains)) {
-        problems.add(
-            !etcdRuns,
-            loaded.origin(own),
-            "is revoked by " + file + "; issue a new certificate for this node");
-      }
-    } catch (IOException e) {
-      problems.add(!etcdRuns, origin, e.getMessage());
+      problems.warn(loaded.origin(Keys.ETCD_FLAGS), file + " is relative; write an absolute path");
+    } else if (RevocationList.serials(file).stream().anyMatch(serials(own)::contains)) {
+      problems.add(
+          !etcdRuns,
+          loaded.origin(own),
+          "is revoked by " + file + "; issue a new certificate for this node");
     }
   }
 
-  private boolean isEtcdLenient() {
+  private List<BigInteger> serials(Key<Optional<Path>> key) {
+    return chain(key).stream().map(X509Certificate::getSerialNumber).toList();
+  }
+
+  /**
+   * Returns the version that has last run on the node's data, or else that of a new cluster. With
+   * {@code etcd.binary}, it assumes the version that accepts most, and the start of etcd checks
+   * again.
+   */
+  private String etcdVersion() {
     NodeFiles files = new NodeFiles(loaded.configuration().dataDir());
+    String assumed = loaded.configuration().get(Keys.ETCD_BINARY).isPresent() ? "3.5.15" : "3.6.0";
     try {
-      return Files.exists(files.member())
-          && Files.readAllLines(files.etcdLaunch()).stream()
-              .anyMatch(LENIENT_ETCD.asMatchPredicate());
+      return Files.readAllLines(files.etcdLaunch()).stream()
+          .filter(line -> line.startsWith(VERSION) && Files.exists(files.member()))
+          .map(line -> line.substring(VERSION.length()))
+          .findFirst()
+          .orElse(assumed);
     } catch (IOException e) {
-      return false;
+      return assumed;
     }
   }
 

@@ -172,7 +172,6 @@ public final class ConfigAdminProperties {
     rules.keySet().removeIf(flag -> !PortRules.isRule(flag));
     put(Pid.GOSSIP, "portRules", rules);
     put(Pid.WEB, "portRules", rules);
-    put(Pid.GOSSIP, "clientTls", from.get(Keys.SERVER_CERT).isPresent());
   }
 
   private void putGossip(Listener gossip) {

@@ -106,11 +106,13 @@ final class CoreAssembly implements AutoCloseable {
   }
 
   /**
-   * Creates the restorer. If the members use TLS, the restorer sends backups only to nodes that
-   * prove that they belong to the cluster.
+   * Creates the restorer. If etcd uses TLS, the restorer sends backups only to nodes that prove
+   * that they belong to the cluster.
    */
   private StoreRestorer restorer(NodeFiles files) {
-    Asker asker = config.peerUrl().startsWith("https:") ? Asker.CLUSTER : Asker.ANYBODY;
+    boolean tls =
+        Stream.of(config.peerUrl(), config.clientUrl()).anyMatch(url -> url.startsWith("https:"));
+    Asker asker = tls ? Asker.CLUSTER : Asker.ANYBODY;
     return new StoreRestorer(
         files,
         () -> services.backups().get().map(standby::backups),

@@ -75,6 +75,15 @@ final class KeysClient implements EtcdKeys {
   }
 
   @Override
+  public boolean exists(String endpoint, Bytes key, Duration deadline) throws E2dException {
+    GetOption local = GetOption.builder().withSerializable(true).build();
+    return new MemberCalls("etcd.get", endpoint, channels, Deadline.after(deadline))
+            .read(sequence(key), local)
+            .getCount()
+        > 0;
+  }
+
+  @Override
   public boolean isAlive(List<String> endpoints, long lease) throws E2dException {
     return read(
         endpoints,

@@ -4,7 +4,6 @@ import static sh.crit.e2d.internal.gossip.PeerCertificates.ISSUED_NAME;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Clock;
 import java.util.Collection;
 import java.util.List;
@@ -13,7 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -29,7 +27,6 @@ import sh.crit.e2d.internal.gossip.PeerCertificates;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.transport.tls.CertificateNames;
-import sh.crit.e2d.transport.tls.PemFile;
 import sh.crit.e2d.transport.tls.PortRules;
 import sh.crit.e2d.transport.tls.PortTrust;
 
@@ -47,14 +44,6 @@ record PeerPort(EtcdSettings settings, PeerCertificates others) {
   private static final Logger LOGGER = LoggerFactory.getLogger(PeerPort.class);
 
   private static final String ONLY_ISSUED = "--" + PortRules.PEER_NAMES + "=" + ISSUED_NAME;
-
-  private static final Pattern ANY_ADDRESS =
-      Pattern.compile("--(experimental-)?peer-skip-client-san-verification=(?i:1|t|true)");
-
-  /** The subject that e2d's Helm chart gives all its CAs, including those of cert-manager. */
-  private static final Pattern OF_CHART = Pattern.compile("CN=[a-z][a-z0-9-]* authority");
-
-  private static final String NAME_CONSTRAINTS = "2.5.29.30";
 
   /**
    * Returns the flag that e2d adds at this start, if any, and remembers that. After an outage etcd
@@ -130,22 +119,25 @@ record PeerPort(EtcdSettings settings, PeerCertificates others) {
     if (rules.restrictsNames()) {
       return WarningCode.ETCD_SETTINGS.all(lockedOut(rules.commonNames(), names));
     }
-    Path cas = Path.of(settings.server().caCert());
-    if (settings.peer().caCert().isEmpty() || isSeparate(flags, cas)) {
+    if (settings.peer().caCert().isEmpty() || hasSeparateCa(flags)) {
       return List.of();
     }
-    return WarningCode.INSECURE_PORT.all(
-        Stream.of(names)
-            .filter(all -> !all.equals(Set.of(ISSUED_NAME)) || admitsIssuedClients(flags, cas))
-            .map(all ->
-                "certificates of clients may be accepted on the peer port, which bypasses etcd's access control: "
-                    + remedy(all))
-            .toList());
+    return List.of(
+        WarningCode.INSECURE_PORT.of(
+            "certificates of clients may be accepted on the peer port, which bypasses etcd's access control: "
+                + (names.equals(Set.of(ISSUED_NAME))
+                    ? "run e2d restart --all when all members are up and run e2d 2.0.0 or later"
+                    : remedy(names))));
   }
 
-  private boolean isSeparate(List<String> flags, Path cas) {
+  private boolean hasSeparateCa(List<String> flags) {
     return flags.contains("--peer-trusted-ca-file=" + settings.peer().caCert())
-        && PortTrust.isSeparate(Path.of(settings.peer().caCert()), cas);
+        && PortTrust.isSeparate(
+            Path.of(settings.peer().caCert()),
+            Stream.of(settings.server().caCert(), settings.server().cert())
+                .filter(file -> !file.isEmpty())
+                .map(Path::of)
+                .toList());
   }
 
   private static Optional<String> lockedOut(List<String> allowed, SortedSet<String> names) {
@@ -165,22 +157,5 @@ record PeerPort(EtcdSettings settings, PeerCertificates others) {
             + PortRules.PEER_NAMES
             + " "
             + ShellQuoting.word(String.join(",", names));
-  }
-
-  /**
-   * Whether a client's certificate from e2d passes etcd's check of addresses. It normally fails
-   * that check, because it names the address 0.0.0.0.
-   */
-  private static boolean admitsIssuedClients(List<String> flags, Path cas) {
-    try {
-      return flags.stream().anyMatch(ANY_ADDRESS.asMatchPredicate())
-          || PemFile.read(cas).certificates().stream()
-              .anyMatch(ca ->
-                  OF_CHART.matcher(ca.getSubjectX500Principal().getName()).matches()
-                      || ca.getExtensionValue(NAME_CONSTRAINTS) != null);
-    } catch (IOException | GeneralSecurityException e) {
-      // The node's status already reports an unreadable CA file.
-      return false;
-    }
   }
 }

@@ -1,7 +1,6 @@
 package sh.crit.e2d.etcd.supervisor.internal;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -16,8 +15,6 @@ import sh.crit.e2d.etcd.internal.binary.EtcdSettings;
 import sh.crit.e2d.etcd.internal.binary.EtcdVersion;
 import sh.crit.e2d.internal.etcd.data.Lineage;
 import sh.crit.e2d.internal.keyspace.KeyNames;
-import sh.crit.e2d.transport.tls.PortRules;
-import sh.crit.e2d.transport.tls.RevocationList;
 
 /**
  * Checks whether this node can change to another minor version of etcd. The check runs before the
@@ -40,9 +37,6 @@ record UpgradeCheck(EtcdSettings settings, BinaryLocator locator) {
         && !settings.flags().contains(IGNORES_V2)) {
       requireNoV2Keys(next);
     }
-    if (next.version().atLeast(3, 6)) {
-      requireReadableRevocations(next);
-    }
     EtcdBinary afterLoss = locator.locate(next.version().text());
     if (afterLoss.version().isSameLine(next.version())) {
       return List.of();
@@ -57,22 +51,6 @@ record UpgradeCheck(EtcdSettings settings, BinaryLocator locator) {
               .formatted(afterLoss.path(), cause));
     }
     return List.of("set etcd.binary to " + next.path() + " afterwards, because " + cause);
-  }
-
-  private void requireReadableRevocations(EtcdBinary next) throws E2dException {
-    for (PortRules rules :
-        List.of(PortRules.ofClients(settings.flags()), PortRules.ofPeers(settings.flags()))) {
-      Optional<Path> file = rules.revocations();
-      try {
-        Optional<String> problem =
-            file.isEmpty() ? Optional.empty() : RevocationList.read(file.get()).problem(file.get());
-        if (problem.isPresent()) {
-          throw refused(next, problem.get());
-        }
-      } catch (IOException e) {
-        throw refused(next, e.getMessage());
-      }
-    }
   }
 
   private void requireNoV2Keys(EtcdBinary next) throws E2dException {

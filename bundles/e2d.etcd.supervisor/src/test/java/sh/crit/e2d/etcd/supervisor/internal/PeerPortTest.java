@@ -24,6 +24,7 @@ import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.testkit.net.TestPki;
+import sh.crit.e2d.transport.tls.PortTrust;
 
 /** Which certificates a real etcd admits as members, and what the node says of that. */
 @Tag("long")
@@ -163,12 +164,23 @@ class PeerPortTest {
   }
 
   @Test
-  void certificatesFromE2dAreReportedOnlyIfAddressesAreNotChecked() throws Exception {
-    node.pki = new TestPki(dir.resolve("other"));
+  void anEtcdThatRunsWithoutTheFlagIsReported() throws Exception {
     useIssuedName();
-    PeerPort port = new PeerPort(node.settings(), Map::of);
-    String flag = "--experimental-peer-skip-client-san-verification=";
-    assertEquals(List.of(), port.notices(List.of(flag + false)));
-    assertEquals(1, port.notices(List.of(flag + true)).size());
+    assertTrue(
+        new PeerPort(node.settings(), Map::of)
+            .notices(List.of())
+            .toString()
+            .contains("e2d restart --all"));
+  }
+
+  @Test
+  void aCaThatHasIssuedTheServerCertificateIsNotSeparate() throws Exception {
+    TestPki issuing = node.pki.intermediateForServers(dir.resolve("issuing"));
+    issuing.issueForServer("server");
+    assertTrue(
+        PortTrust.isSeparate(issuing.caCert, List.of(node.pki.caCert, node.pki.cert("server"))));
+    assertFalse(
+        PortTrust.isSeparate(issuing.caCert, List.of(node.pki.caCert, issuing.cert("server"))));
+    assertFalse(PortTrust.isSeparate(node.pki.caCert, List.of(issuing.caCert)));
   }
 }

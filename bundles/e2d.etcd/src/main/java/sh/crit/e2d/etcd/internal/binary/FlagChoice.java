@@ -22,6 +22,7 @@ import sh.crit.e2d.etcd.internal.EtcdConfig;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.cluster.EtcdExit.Reason;
 import sh.crit.e2d.internal.etcd.data.Lineage;
+import sh.crit.e2d.transport.tls.PortRules;
 
 /**
  * Chooses the flags for an etcd binary: the configured flags if it accepts them in a trial run, or
@@ -97,7 +98,7 @@ public final class FlagChoice {
 
   /** Refuses an etcd that does not accept all configured flags. */
   public void requireConfigured(EtcdBinary binary) throws E2dException {
-    Optional<String> refusal = new FlagTrial(settings, binary.path()).refusal(settings.flags());
+    Optional<String> refusal = refusal(new FlagTrial(settings, binary.path()), binary);
     if (refusal.isPresent()) {
       throw error(refused(binary, refusal.get()) + "; correct or remove that flag first");
     }
@@ -134,11 +135,16 @@ public final class FlagChoice {
   public Verdict tryAgain(EtcdBinary binary) throws E2dException {
     FlagTrial trial = new FlagTrial(settings, binary.path());
     Optional<String> failure = Optional.ofNullable(failures.get(binary));
-    Optional<String> refusal = failure.isPresent() ? failure : trial.refusal(settings.flags());
+    Optional<String> refusal = failure.isPresent() ? failure : refusal(trial, binary);
     Verdict verdict =
         refusal.isEmpty() ? accepted() : fallBack(trial, refused(binary, refusal.get()));
     verdicts.put(binary, verdict);
     return verdict;
+  }
+
+  private Optional<String> refusal(FlagTrial trial, EtcdBinary binary) throws E2dException {
+    Optional<String> problem = PortRules.problemOf(settings.flags(), binary.version().text());
+    return problem.isPresent() ? problem : trial.refusal(settings.flags());
   }
 
   private Verdict accepted() {

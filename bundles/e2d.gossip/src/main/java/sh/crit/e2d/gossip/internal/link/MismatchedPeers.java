@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -88,12 +89,13 @@ public final class MismatchedPeers {
   }
 
   /**
-   * Whether a node that this one has called in the last minutes has answered that it has no TLS.
+   * Whether a node that this one has called in the last minutes could be reached only without TLS.
    */
   public synchronized boolean hasPlainPeer() {
     return outgoing.values().stream()
         .filter(entry -> entry.since(minute() - MINUTES + 1) > 0)
-        .anyMatch(entry -> entry.last.kind() == SecurityMismatch.Kind.ONLY_THIS_SECURED);
+        .anyMatch(
+            entry -> Security.fallback(entry.last.kind()).equals(Optional.of(Security.Mode.PLAIN)));
   }
 
   /**
@@ -172,6 +174,7 @@ public final class MismatchedPeers {
     String why =
         switch (entry.last.kind()) {
           case OTHER_KEY -> "its caKey is different or missing";
+          case ONLY_OTHER_HAS_KEY -> "it has a caKey, and this node has none";
           case UNTRUSTED -> entry.last.detail();
           case DISTRUSTED -> "it has a caKey, or does not trust this node's peer certificate";
           case ONLY_THIS_SECURED -> "its gossip has no TLS, and this node requires it";
@@ -196,6 +199,8 @@ public final class MismatchedPeers {
           alone
               ? node + " refuses this node: caKey does not match the cluster's"
               : "no connection to " + node + ": its caKey does not match the cluster's";
+      case ONLY_OTHER_HAS_KEY ->
+          "no connection to " + node + ": it has a caKey, and this node has none";
       case UNTRUSTED -> "no connection to " + node + ": " + mismatch.detail();
       case DISTRUSTED -> node + " refuses this node's peer certificate; e2d status there says why";
       case ONLY_OTHER_SECURED ->

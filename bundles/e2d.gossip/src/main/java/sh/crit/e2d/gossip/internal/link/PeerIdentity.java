@@ -47,9 +47,9 @@ public final class PeerIdentity {
    * The files of a node.
    *
    * @param trust the checks of etcd's peer port
-   * @param clientCaCert the CAs of etcd's clients
+   * @param ofClientPort the CAs of etcd's clients, and its server certificate
    */
-  public record Settings(Path cert, Path key, PortTrust trust, Path clientCaCert) {}
+  public record Settings(Path cert, Path key, PortTrust trust, List<Path> ofClientPort) {}
 
   /** Reads no file yet, because a node may still be issuing its certificate. */
   public PeerIdentity(Settings settings, InstantSource clock) {
@@ -94,14 +94,13 @@ public final class PeerIdentity {
    * connections. An unreadable revocation list revokes nothing.
    */
   public boolean takeRevoked() {
-    try {
-      Optional<Path> file = settings.trust().rules().revocations();
-      Set<BigInteger> revoked =
-          file.isEmpty() ? Set.of() : RevocationList.read(file.get()).serials();
-      return admitted.removeIf(revoked::contains);
-    } catch (IOException e) {
-      return false;
-    }
+    return settings
+        .trust()
+        .rules()
+        .revocations()
+        .map(RevocationList::serials)
+        .filter(admitted::removeAll)
+        .isPresent();
   }
 
   private Optional<String> objection(List<X509Certificate> chain) {
@@ -118,13 +117,18 @@ public final class PeerIdentity {
     Optional<String> found = objection(chain);
     if (found.isPresent()
         || settings.trust().rules().restrictsNames()
-        || PortTrust.isSeparate(settings.trust().caCert(), settings.clientCaCert())
+        || PortTrust.isSeparate(settings.trust().caCert(), settings.ofClientPort())
         || CertificateNames.of(chain.getFirst()).cover(other)) {
       return found;
     }
     return Optional.of(
         "does not name %s; issue it for that address, or set %s in etcd.flags"
             .formatted(other.getHostAddress(), PortRules.PEER_NAMES));
+  }
+
+  /** Thrown if the other side has derived its certificate from the CA key. */
+  static final class DerivedCertificate extends CertificateException {
+    private static final long serialVersionUID = 1L;
   }
 
   /** Checks the other side of one connection. */
@@ -140,10 +144,9 @@ public final class PeerIdentity {
         throws CertificateException {
       Optional<String> objection = objection(List.of(chain), other);
       if (objection.isPresent()) {
-        throw new CertificateException(
-            chain[0].getSubjectX500Principal().getName().equals(OF_CA_KEY)
-                ? "it has a caKey, and this node has none"
-                : "its certificate " + objection.get());
+        throw chain[0].getSubjectX500Principal().getName().equals(OF_CA_KEY)
+            ? new DerivedCertificate()
+            : new CertificateException("its certificate " + objection.get());
       }
       Stream.of(chain).map(X509Certificate::getSerialNumber).forEach(admitted::add);
     }

@@ -83,19 +83,23 @@ public final class Security {
         .orElseGet(this::preferred);
   }
 
+  /** Returns the mode to try after a mismatch; empty for the preferred one. */
+  static Optional<Mode> fallback(SecurityMismatch.Kind kind) {
+    return switch (kind) {
+      case ONLY_OTHER_SECURED, ONLY_OTHER_HAS_KEY -> Optional.empty();
+      case OTHER_KEY -> Optional.of(Mode.PEER_CERT);
+      // Certificates that etcd accepts must not cut off a node that has had plain gossip.
+      case ONLY_THIS_SECURED, UNTRUSTED, DISTRUSTED -> Optional.of(Mode.PLAIN);
+    };
+  }
+
   /**
    * Records that a connection to a node has failed because that node is secured differently.
    *
    * @return whether such a failure is expected while the cluster changes, and so is no problem
    */
   boolean learn(InetSocketAddress node, Mode tried, SecurityMismatch.Kind kind) {
-    Mode next =
-        switch (kind) {
-          case ONLY_OTHER_SECURED -> preferred();
-          case OTHER_KEY -> Mode.PEER_CERT;
-          // Certificates that etcd accepts must not cut off a node that has had plain gossip.
-          case ONLY_THIS_SECURED, UNTRUSTED, DISTRUSTED -> Mode.PLAIN;
-        };
+    Mode next = fallback(kind).orElseGet(this::preferred);
     if (!accepts(next) || next == tried) {
       fallbacks.remove(node);
       return false;

@@ -20,6 +20,8 @@ final class SecurityMismatch extends IOException {
   enum Kind {
     /** Both sides use TLS, but the other one has a different key or none. */
     OTHER_KEY,
+    /** The other side has a CA key, and this node has only a peer certificate. */
+    ONLY_OTHER_HAS_KEY,
     /** This node does not trust the other side's peer certificate. */
     UNTRUSTED,
     /** The other side does not trust this node's peer certificate. */
@@ -68,6 +70,9 @@ final class SecurityMismatch extends IOException {
     }
     if (own.isEmpty() && message.contains("received fatal alert")) {
       return Optional.of(new SecurityMismatch(Kind.DISTRUSTED, failure));
+    }
+    if (own.filter(PeerIdentity.DerivedCertificate.class::isInstance).isPresent()) {
+      return Optional.of(new SecurityMismatch(Kind.ONLY_OTHER_HAS_KEY, failure));
     }
     String why = own.map(Throwable::getMessage).orElse("it has no certificate");
     return Optional.of(new SecurityMismatch(Kind.UNTRUSTED, why, failure));

@@ -1,5 +1,6 @@
 package sh.crit.e2d.internal.etcd.client;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
@@ -26,6 +27,9 @@ public interface EtcdKeys {
 
   /** Returns a key with its value; empty if it is absent. */
   Optional<Entry> get(List<String> endpoints, Bytes key) throws E2dException;
+
+  /** Whether one member has a key. Needs no quorum, so the latest changes may be missing. */
+  boolean exists(String endpoint, Bytes key, Duration deadline) throws E2dException;
 
   /** Whether a lease still exists. */
   boolean isAlive(List<String> endpoints, long lease) throws E2dException;

@@ -67,7 +67,7 @@ public record NodeMemory(Path dataDir, List<Path> directories) {
     return ofData("encryption", false);
   }
 
-  /** Present once the node's gossip has been secured. It then never falls back to plain gossip. */
+  /** Whether the node's gossip has been secured, so that it never falls back to plain gossip. */
   public Fact securedGossip() {
     return ofData("gossip", false);
   }

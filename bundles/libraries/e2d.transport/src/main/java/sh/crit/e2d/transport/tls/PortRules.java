@@ -53,6 +53,38 @@ public record PortRules(Optional<Path> revocations, List<String> commonNames, Li
     return value(flags, name).map(list -> List.of(list.split(","))).orElse(List.of());
   }
 
+  /**
+   * Returns why a version of etcd would start with these rules, and then refuse every certificate;
+   * empty if it would not.
+   *
+   * @param version the version, such as 3.5.30
+   */
+  private Optional<String> problemWith(String version) {
+    if ((commonNames.size() > 1 || hosts.size() > 1)
+        && version.matches("3\\.(4\\.\\d+|5\\.(\\d|1[0-4]))(\\D.*)?")) {
+      return Optional.of(
+          "etcd "
+              + version
+              + " reads a list of allowed names as one name; upgrade it to 3.5.15 or later, give all certificates the same name, or set tls.peerCaCert");
+    }
+    try {
+      return revocations.isEmpty()
+          ? Optional.empty()
+          : RevocationList.read(revocations.get())
+              .problem(revocations.get())
+              .filter(any -> !version.matches("3\\.[45]\\..*"));
+    } catch (IOException e) {
+      return Optional.of(e.getMessage());
+    }
+  }
+
+  /**
+   * Returns why a version of etcd would start with these flags, and then refuse every certificate.
+   */
+  public static Optional<String> problemOf(List<String> flags, String version) {
+    return ofClients(flags).problemWith(version).or(() -> ofPeers(flags).problemWith(version));
+  }
+
   /** Whether only certificates with certain names are allowed. */
   public boolean restrictsNames() {
     return !commonNames.isEmpty() || !hosts.isEmpty();

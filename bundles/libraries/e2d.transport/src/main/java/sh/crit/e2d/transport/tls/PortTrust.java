@@ -14,6 +14,7 @@ import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
@@ -27,10 +28,18 @@ import java.util.stream.Stream;
  * @param rules the flags of the port
  */
 public record PortTrust(Path caCert, PortRules rules) {
-  /** Whether no certificate of the CAs in one file is trusted by those in the other. */
-  public static boolean isSeparate(Path peerCaCert, Path caCert) {
+  /**
+   * Whether a CA of peers trusts nothing that is known from the client port. The server certificate
+   * counts too, because it reveals an issuing CA that serves everybody.
+   *
+   * @param ofClientPort the files with the CAs of clients and with the server certificate
+   */
+  public static boolean isSeparate(Path peerCaCert, List<Path> ofClientPort) {
     try {
-      List<X509Certificate> cas = PemFile.read(caCert).certificates();
+      List<X509Certificate> cas = new ArrayList<>();
+      for (Path file : ofClientPort) {
+        cas.addAll(PemFile.read(file).certificates());
+      }
       List<X509Certificate> ofPeers = PemFile.read(peerCaCert).certificates();
       return cas.stream().allMatch(ca -> CertificateChain.find(ca, cas, ofPeers).isEmpty());
     } catch (IOException | GeneralSecurityException e) {

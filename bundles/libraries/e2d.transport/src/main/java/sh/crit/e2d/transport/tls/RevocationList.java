@@ -56,11 +56,17 @@ public record RevocationList(Set<BigInteger> serials, boolean version2, boolean 
     }
   }
 
-  /**
-   * Returns why etcd 3.6 and later cannot read this list, with the remedy; empty if they can. They
-   * would start, and then refuse every certificate.
-   */
-  public Optional<String> problem(Path file) {
+  /** Returns the serial numbers in a file; empty if it is unusable. */
+  public static Set<BigInteger> serials(Path file) {
+    try {
+      return read(file).serials();
+    } catch (IOException e) {
+      return Set.of();
+    }
+  }
+
+  /** Returns why etcd 3.6 and later cannot read this list, with the remedy; empty if they can. */
+  Optional<String> problem(Path file) {
     if (!version2) {
       return Optional.of(
           file
