@@ -1,6 +1,5 @@
 package sh.crit.e2d.config;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -30,8 +29,8 @@ import sh.crit.e2d.config.internal.values.ProvidedTypes;
  *
  * @param source the configuration
  * @param url overrides {@code snapshot.file}
- * @param key overrides {@code tls.caKey} if it is a PEM file, and otherwise {@code
- *     snapshot.keyFile}. If it is present, the backups must be encrypted
+ * @param key a CA key in PEM or a key file, which replaces the configured keys. If it is present,
+ *     the backups must be encrypted
  */
 public record StoreAccess(ConfigurationSource source, Optional<String> url, Optional<Path> key) {
 
@@ -76,16 +75,10 @@ public record StoreAccess(ConfigurationSource source, Optional<String> url, Opti
     return all;
   }
 
-  /**
-   * Sets the key. The configured key of the other kind stays only if its file is readable, because
-   * it may have been lost with its machine.
-   */
+  /** Replaces both configured keys, because their files may have been lost with their machine. */
   private static void setKey(Draft draft, Path file) {
-    for (Key<?> each : List.of(Keys.CA_KEY, Keys.SNAPSHOT_KEY_FILE)) {
-      if (draft.scalar(each).filter(path -> new File(path.text()).canRead()).isEmpty()) {
-        draft.remove(each);
-      }
-    }
+    draft.remove(Keys.CA_KEY);
+    draft.remove(Keys.SNAPSHOT_KEY_FILE);
     set(draft, isPem(file) ? Keys.CA_KEY : Keys.SNAPSHOT_KEY_FILE, "--key", file.toString());
     set(draft, Keys.SNAPSHOT_ENCRYPTION, "--key", "true");
   }
