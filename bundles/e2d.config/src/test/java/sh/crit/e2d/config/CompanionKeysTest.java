@@ -176,7 +176,7 @@ class CompanionKeysTest {
 
   @Test
   void aStoreIsReadWithoutTheOtherFilesOfALostMachine() throws Exception {
-    Path key = Files.createFile(dir.resolve("ca.key"));
+    Path key = Files.writeString(dir.resolve("ca.key"), "-----BEGIN PRIVATE KEY-----\n");
     String yaml =
         "tls: {caCert: /gone/ca.crt, caKey: /gone/ca.key}\ncompanion: {of: /gone/etcd.yaml}"
             + STORE;

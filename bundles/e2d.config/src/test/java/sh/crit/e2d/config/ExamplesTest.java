@@ -66,7 +66,7 @@ class ExamplesTest {
         problems.stream()
             .allMatch(line -> line.contains("/pki/") && line.contains("does not exist")),
         problems.toString());
-    assertEquals(8, problems.size());
+    assertEquals(9, problems.size());
   }
 
   /** Every complete file in the manual is valid, except for missing certificates. */

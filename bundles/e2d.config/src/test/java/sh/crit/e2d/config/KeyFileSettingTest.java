@@ -66,7 +66,7 @@ class KeyFileSettingTest {
     Files.writeString(keyFile, "c2hvcnQ=");
     assertTrue(refusal("keyFile: FILE").contains("is too short"));
     Files.delete(keyFile);
-    assertTrue(refusal("keyFile: FILE").contains("cannot be read"));
+    assertTrue(refusal("keyFile: FILE").contains("does not exist"));
   }
 
   @Test

@@ -180,7 +180,7 @@ class KeyRotationTest {
     assertTrue(warnings().contains("is too short"), warnings());
     Files.delete(bench.keyFile.orElseThrow());
     assertEquals(id(OLD), nextKey());
-    assertTrue(warnings().contains("cannot be read"), warnings());
+    assertTrue(warnings().contains("does not exist"), warnings());
     write(OLD);
     nextKey();
     assertEquals("", warnings());

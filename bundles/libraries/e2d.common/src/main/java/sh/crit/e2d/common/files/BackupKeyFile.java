@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
@@ -68,9 +69,11 @@ public final class BackupKeyFile {
     try (InputStream in = Files.newInputStream(file)) {
       attributes = Files.readAttributes(file, PosixFileAttributes.class);
       content = in.readNBytes(MAX_BYTES + 1);
+    } catch (NoSuchFileException e) {
+      throw new IOException(file + " does not exist; put the key file there", e);
     } catch (IOException e) {
       throw new IOException(
-          "%s cannot be read: %s; put the key file there, and let the user %s read it"
+          "%s cannot be read: %s; it must be a file that the user %s can read"
               .formatted(file, FileErrors.reason(e), System.getProperty("user.name")),
           e);
     }

@@ -85,7 +85,7 @@ class BackupKeyFileTest {
   @Test
   void aFileWithoutKeysIsRefused() throws IOException {
     assertTrue(refusal(file("\n# none\n")).contains("contains no key"));
-    assertTrue(refusal(dir.resolve("missing")).contains("cannot be read"));
+    assertTrue(refusal(dir.resolve("missing")).contains("does not exist"));
     assertTrue(refusal(dir).contains("cannot be read"));
   }
 
