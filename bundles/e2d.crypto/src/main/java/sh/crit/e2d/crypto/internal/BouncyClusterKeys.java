@@ -11,8 +11,8 @@ import javax.net.ssl.TrustManager;
 import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
 import org.osgi.service.component.annotations.Component;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.crypto.internal.seal.Hkdf;
 import sh.crit.e2d.internal.crypto.ClusterKeys;
-import sh.crit.e2d.internal.crypto.Hkdf;
 
 /**
  * Derives secrets with HKDF-SHA256 from the CA key. Every node with the key file, in any encoding,

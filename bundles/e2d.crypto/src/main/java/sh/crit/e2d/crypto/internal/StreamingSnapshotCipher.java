@@ -1,5 +1,7 @@
 package sh.crit.e2d.crypto.internal;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,6 +17,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.Sha256;
 import sh.crit.e2d.crypto.internal.seal.E2dOpeningStream;
 import sh.crit.e2d.crypto.internal.seal.E2dSealingStream;
+import sh.crit.e2d.crypto.internal.seal.Hkdf;
 import sh.crit.e2d.crypto.internal.seal.OpeningStream;
 import sh.crit.e2d.crypto.internal.seal.SealingStream;
 import sh.crit.e2d.internal.crypto.BackupKey;
@@ -23,11 +26,23 @@ import sh.crit.e2d.internal.crypto.FinishingOutputStream;
 import sh.crit.e2d.internal.crypto.OpenedInputStream;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
 
-/** Encrypts and decrypts backups in the supported formats. */
+/**
+ * Encrypts and decrypts backups in the supported formats. The strings for key derivation must never
+ * change, because stored backups depend on them.
+ */
 @Component(service = SnapshotCipher.class)
 public final class StreamingSnapshotCipher implements SnapshotCipher {
+  private static final String ID_PURPOSE = "snapshot-key-id";
+  private static final String SECRET_PURPOSE = "snapshot";
+  private static final byte[] KEY_FILE_SALT = "e2d backup key 1".getBytes(US_ASCII);
+
   private final ClusterKeys keys;
   private final SecureRandom random = new SecureRandom();
+
+  /** Called by the service loader, for commands that run without the OSGi framework. */
+  public StreamingSnapshotCipher() {
+    this(new BouncyClusterKeys());
+  }
 
   /** Called by the OSGi framework. */
   @Activate
@@ -41,9 +56,17 @@ public final class StreamingSnapshotCipher implements SnapshotCipher {
   }
 
   @Override
+  public BackupKey keyOf(byte[] line) {
+    return new BackupKey(
+        Hkdf.derive(line, KEY_FILE_SALT, ID_PURPOSE.getBytes(US_ASCII), BackupKey.ID_BYTES),
+        Hkdf.derive(
+            line, KEY_FILE_SALT, SECRET_PURPOSE.getBytes(US_ASCII), BackupKey.SECRET_BYTES));
+  }
+
+  @Override
   public List<BackupKey> keysOf(Path caKey) throws E2dException {
-    List<byte[]> ids = keys.deriveAll(caKey, BackupKey.ID_PURPOSE, BackupKey.ID_BYTES);
-    List<byte[]> secrets = keys.deriveAll(caKey, BackupKey.SECRET_PURPOSE, BackupKey.SECRET_BYTES);
+    List<byte[]> ids = keys.deriveAll(caKey, ID_PURPOSE, BackupKey.ID_BYTES);
+    List<byte[]> secrets = keys.deriveAll(caKey, SECRET_PURPOSE, BackupKey.SECRET_BYTES);
     return IntStream.range(0, Math.min(ids.size(), secrets.size()))
         .mapToObj(i -> new BackupKey(ids.get(i), secrets.get(i)))
         .toList();

@@ -1,27 +1,20 @@
 package sh.crit.e2d.internal.crypto;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import java.util.HexFormat;
 import java.util.List;
 import sh.crit.e2d.api.error.ErrorCode;
 
 /**
  * The secret for encrypting backups, and an ID that reveals nothing about the secret. Both are
- * derived from a line of the key file or from a CA's private key. The constants of the derivation
- * must never change, because stored backups depend on them.
+ * derived from a line of the key file or from a CA's private key.
  */
 public final class BackupKey {
-  public static final String ID_PURPOSE = "snapshot-key-id";
-  public static final String SECRET_PURPOSE = "snapshot";
   public static final int ID_BYTES = 16;
   public static final int SECRET_BYTES = 32;
 
   /** The suffix of the message about a key that is wrong or missing. */
   public static final String REMEDY =
       "; add its key to snapshot.keyFile, or set caKey to the CA key of the cluster that wrote it";
-
-  private static final byte[] SALT = "e2d backup key 1".getBytes(US_ASCII);
 
   private final String id;
   private final byte[] secret;
@@ -35,13 +28,6 @@ public final class BackupKey {
   public BackupKey(byte[] id, byte[] secret) {
     this.id = HexFormat.of().formatHex(id);
     this.secret = secret.clone();
-  }
-
-  /** Derives the key from the decoded bytes of a line of the key file. */
-  public static BackupKey of(byte[] line) {
-    return new BackupKey(
-        Hkdf.derive(line, SALT, ID_PURPOSE.getBytes(US_ASCII), ID_BYTES),
-        Hkdf.derive(line, SALT, SECRET_PURPOSE.getBytes(US_ASCII), SECRET_BYTES));
   }
 
   /** Returns the error for an object whose key is not among the configured ones. */

@@ -25,6 +25,9 @@ public interface SnapshotCipher {
    */
   MessageDigest sha256();
 
+  /** Derives a backup key from the decoded bytes of a line of {@code snapshot.keyFile}. */
+  BackupKey keyOf(byte[] line);
+
   /**
    * Derives a backup key from each private key of a CA, in the order of the file. The result does
    * not depend on the file's encoding.

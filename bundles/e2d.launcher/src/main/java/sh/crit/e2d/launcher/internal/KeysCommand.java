@@ -15,6 +15,7 @@ import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.Permissions;
 import sh.crit.e2d.common.text.ShellQuoting;
 import sh.crit.e2d.internal.crypto.BackupKey;
+import sh.crit.e2d.launcher.internal.certs.CryptoLibrary;
 import sh.crit.e2d.spi.command.Call;
 import sh.crit.e2d.spi.command.CommandSpec;
 import sh.crit.e2d.spi.command.CommandSpec.Section;
@@ -42,8 +43,11 @@ record KeysCommand(OfflineContext context) implements OfflineCommand {
     if (call.has("--keep")) {
       keys.addAll(read(context.process().resolve(call.value("--keep"))));
     }
+    List<String> ids;
+    try (CryptoLibrary library = CryptoLibrary.open(context.process().layout())) {
+      ids = keys.stream().map(library.cipher()::keyOf).map(BackupKey::id).toList();
+    }
     write(file, keys);
-    List<String> ids = keys.stream().map(BackupKey::of).map(BackupKey::id).toList();
     Generated made = new Generated(file.toString(), ids.getFirst(), ids.subList(1, ids.size()));
     StringBuilder text = new StringBuilder("made " + file + " with the key " + made.keyId() + "\n");
     made.keptKeyIds().forEach(id -> text.append("kept the key " + id + "\n"));

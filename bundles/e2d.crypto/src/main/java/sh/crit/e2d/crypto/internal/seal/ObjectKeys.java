@@ -2,7 +2,6 @@ package sh.crit.e2d.crypto.internal.seal;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import sh.crit.e2d.internal.crypto.Hkdf;
 
 /**
  * The keys for encrypting and authenticating one backup object. Each object has a random salt, so

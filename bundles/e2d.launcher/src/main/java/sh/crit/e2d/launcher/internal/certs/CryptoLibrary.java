@@ -11,6 +11,7 @@ import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.crypto.CertificateFiles;
 import sh.crit.e2d.internal.crypto.CertificateIssuer;
+import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.internal.files.RecoveryFiles;
 import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
@@ -62,6 +63,13 @@ public final class CryptoLibrary implements AutoCloseable {
     return ServiceLoader.load(CertificateIssuer.class, loader)
         .findFirst()
         .orElseThrow(() -> unusable(bundles, "has no bundle that issues certificates", null));
+  }
+
+  /** The returned service is valid until this library is closed. */
+  public SnapshotCipher cipher() throws E2dException {
+    return ServiceLoader.load(SnapshotCipher.class, loader)
+        .findFirst()
+        .orElseThrow(() -> unusable(bundles, "has no bundle that encrypts backups", null));
   }
 
   /** The returned service is valid until this library is closed. */

@@ -78,7 +78,12 @@ public final class BackupNode implements CodedWarnings {
         new HistoryReader(known, store.chunks, store.chains, replication, store.pruner.inUse());
     rotation =
         new KeyRotation(
-            settings, known, store.chunks, store.member, writing.scheduler, writing.queue);
+            store.role == BackupRole.COMPANION,
+            known,
+            store.chunks,
+            store.member,
+            writing.scheduler,
+            writing.queue);
   }
 
   /**

@@ -37,7 +37,7 @@ public final class KeyRing {
   public KeyRing(
       SnapshotCipher cipher, Optional<Path> keyFile, Optional<Path> caKey, SealFormat format) {
     this.cipher = cipher;
-    this.file = keyFile.map(KeyFileReader::new);
+    this.file = keyFile.map(path -> new KeyFileReader(cipher, path));
     this.caKey = caKey;
     this.fileEncrypts = keyFile.isPresent() && format == SealFormat.SEALED;
   }

@@ -18,7 +18,6 @@ import sh.crit.e2d.internal.crypto.SealFormat;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
-import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.SealedText;
 import sh.crit.e2d.snapshot.internal.keys.KeyRing;
@@ -41,7 +40,7 @@ public final class KeyRotation {
   private static final Logger LOG = LoggerFactory.getLogger(KeyRotation.class);
   private static final Duration RETRY = Duration.ofMinutes(1);
 
-  private final BackupSettings settings;
+  private final boolean companion;
   private final KeyRing keys;
   private final KnownStore known;
   private final ChunkStore chunks;
@@ -54,14 +53,14 @@ public final class KeyRotation {
   private Instant attempted = Instant.EPOCH;
 
   public KeyRotation(
-      BackupSettings settings,
+      boolean companion,
       KnownStore known,
       ChunkStore chunks,
       OwnMember member,
       BackupScheduler scheduler,
       BackupQueue queue) {
-    this.settings = settings;
-    this.keys = settings.keys();
+    this.companion = companion;
+    this.keys = chunks.keys();
     this.known = known;
     this.chunks = chunks;
     this.member = member;
@@ -100,7 +99,7 @@ public final class KeyRotation {
     Set<String> others = keys.members().names();
     try {
       // A companion has no other nodes, because the members of its etcd do not run e2d.
-      others = settings.companion() ? Set.of() : otherMembers();
+      others = companion ? Set.of() : otherMembers();
     } catch (E2dException e) {
       LOG.debug("the member does not list the other members", e);
       if (!keys.members().known()) {

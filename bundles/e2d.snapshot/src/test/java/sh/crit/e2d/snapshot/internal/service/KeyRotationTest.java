@@ -21,7 +21,6 @@ import sh.crit.e2d.common.files.BackupKeyFile;
 import sh.crit.e2d.common.files.DurableFile;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.internal.cluster.Member;
-import sh.crit.e2d.internal.crypto.BackupKey;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
@@ -67,7 +66,7 @@ class KeyRotationTest {
   }
 
   private static String id(byte[] key) {
-    return BackupKey.of(key).id();
+    return SampleSnapshots.CIPHER.keyOf(key).id();
   }
 
   private void announce(String name, byte[]... keys) {

@@ -1,4 +1,4 @@
-package sh.crit.e2d.internal.crypto;
+package sh.crit.e2d.crypto.internal.seal;
 
 import java.security.GeneralSecurityException;
 import javax.crypto.KDF;
