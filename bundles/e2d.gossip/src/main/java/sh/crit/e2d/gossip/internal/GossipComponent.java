@@ -4,7 +4,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.osgi.framework.BundleContext;
@@ -159,7 +158,7 @@ public final class GossipComponent implements Gossip, Questions, PeerCertificate
   }
 
   @Override
-  public Map<String, String> commonNames() {
+  public CommonNames commonNames() {
     return node.commonNames();
   }
 

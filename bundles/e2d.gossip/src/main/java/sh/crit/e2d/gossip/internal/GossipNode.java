@@ -140,8 +140,14 @@ final class GossipNode implements Gossip, PeerCertificates, AutoCloseable {
   }
 
   @Override
-  public Map<String, String> commonNames() {
-    return sightings.peerNames();
+  public CommonNames commonNames() {
+    Map<String, String> names = sightings.peerNames();
+    return new CommonNames(
+        names,
+        published().filter(self -> names.size() + 1 >= self.requiredClusterSize()).isPresent()
+            && sightings.list().stream()
+                .map(seen -> seen.info().peerUrl())
+                .allMatch(names::containsKey));
   }
 
   /** Whether a node that this one has called recently could be reached only without TLS. */
@@ -167,7 +173,7 @@ final class GossipNode implements Gossip, PeerCertificates, AutoCloseable {
   /** Whether this node and each of these nodes accept each other's peer certificate. */
   boolean speaksTlsWith(List<NodeInfo> nodes) {
     // Calling a node without TLS would only make it warn.
-    if (!nodes.stream().map(NodeInfo::peerUrl).allMatch(commonNames()::containsKey)) {
+    if (!nodes.stream().map(NodeInfo::peerUrl).allMatch(sightings.peerNames()::containsKey)) {
       obstacle = "";
       return false;
     }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.gossip.internal.link.PeerIdentity;
 import sh.crit.e2d.internal.cluster.NodeInfo;
 import sh.crit.e2d.internal.gossip.Gossip;
+import sh.crit.e2d.internal.gossip.PeerCertificates;
 import sh.crit.e2d.internal.gossip.Questions;
 import sh.crit.e2d.testkit.net.TestPki;
 
@@ -61,7 +62,10 @@ class PeerCertGossipTest {
         .atMost(PATIENCE)
         .until(() -> a.questions().ask(peer, "secret", "", PATIENCE).join().text(), "42"::equals);
     assertEquals(new Gossip.State(true, true, ""), a.state());
-    assertEquals(Map.of(peer.peerUrl(), "b"), a.commonNames());
+    assertEquals(
+        new PeerCertificates.CommonNames(Map.of(peer.peerUrl(), "b"), false), a.commonNames());
+    nodes.start("c", 2);
+    await().atMost(PATIENCE).until(() -> a.commonNames().complete());
   }
 
   @Test

@@ -3,7 +3,6 @@ package sh.crit.e2d.etcd.supervisor.internal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -22,6 +21,7 @@ import sh.crit.e2d.internal.crypto.NodeCertificates;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.gossip.PeerCertificates;
 import sh.crit.e2d.internal.node.EffectiveConfiguration;
+import sh.crit.e2d.internal.node.PlatformCheck;
 import sh.crit.e2d.internal.notice.WarningSource;
 
 /**
@@ -62,13 +62,16 @@ public final class EtcdProcessComponent {
             () ->
                 Optional.ofNullable(peers.getService())
                     .map(PeerCertificates::commonNames)
-                    .orElse(Map.of()));
+                    .orElse(PeerCertificates.CommonNames.UNKNOWN));
     certificates.open();
     configuration.open();
     peers.open();
     services.add(context.registerService(EtcdProcess.class, supervisor, null));
     // Add this service at the front, so that the services are unregistered in reverse order.
     services.add(0, context.registerService(WarningSource.class, supervisor, null));
+    services.add(
+        0,
+        context.registerService(PlatformCheck.class, (PlatformCheck) supervisor::findings, null));
   }
 
   private Optional<byte[]> fileInForce() {

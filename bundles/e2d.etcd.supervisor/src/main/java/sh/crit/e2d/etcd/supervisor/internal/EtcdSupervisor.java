@@ -12,6 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.DoctorView.Finding;
+import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.FreeSpace;
 import sh.crit.e2d.common.process.ProcessInfo;
@@ -264,8 +266,21 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
         WarningCode.ETCD_SETTINGS.all(binaryManager.refusedFlags()),
         WarningCode.ETCD_SETTINGS.all(binaryManager.adoption().warning()),
         WarningCode.INSECURE_PORT.all(settings.openPorts()),
-        binaryManager.flagsWithPeerTls().map(peerPort::notices).orElse(List.of()),
+        peerPortProblem().map(PeerPort.Problem::notice).stream().toList(),
         WarningCode.CLIENT_REJECTED.all(rejected.warnings()));
+  }
+
+  private Optional<PeerPort.Problem> peerPortProblem() {
+    return binaryManager.flagsWithPeerTls().flatMap(peerPort::problem);
+  }
+
+  /** Returns the findings for {@code e2d doctor}. */
+  List<Finding> findings(String node) {
+    return peerPortProblem()
+        .map(
+            found -> new Finding(node, "peer-port", Result.WARNING, found.detail(), found.remedy()))
+        .stream()
+        .toList();
   }
 
   @Override

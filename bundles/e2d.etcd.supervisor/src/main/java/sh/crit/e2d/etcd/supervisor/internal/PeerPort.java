@@ -70,7 +70,7 @@ record PeerPort(EtcdSettings settings, PeerCertificates others) {
   }
 
   private boolean areAllIssued(EtcdLaunch launch) {
-    Map<String, String> names = others.commonNames();
+    Map<String, String> names = others.commonNames().byPeerUrl();
     Set<String> known =
         Stream.concat(Stream.of(settings.advertisePeer().text()), names.keySet().stream())
             .map(PeerPort::address)
@@ -106,28 +106,37 @@ record PeerPort(EtcdSettings settings, PeerCertificates others) {
         : Optional.empty();
   }
 
+  /** A problem of the peer port, for the status and for {@code e2d doctor}. */
+  record Problem(WarningCode code, String detail, String remedy) {
+    Notice notice() {
+      return code.of(detail + ": " + remedy);
+    }
+  }
+
   /**
-   * Returns the warnings about a peer port with TLS.
+   * Returns the problem of a peer port with TLS, if it has one.
    *
    * @param flags the configured flags with which etcd runs
    */
-  List<Notice> notices(List<String> flags) {
-    SortedSet<String> names = new TreeSet<>(others.commonNames().values());
+  Optional<Problem> problem(List<String> flags) {
+    PeerCertificates.CommonNames known = others.commonNames();
+    SortedSet<String> names = new TreeSet<>(known.byPeerUrl().values());
     ownName().ifPresent(names::add);
     PortRules rules =
         PortRules.ofPeers(restricted().recall().isPresent() ? List.of(ONLY_ISSUED) : flags);
     if (rules.restrictsNames()) {
-      return WarningCode.ETCD_SETTINGS.all(lockedOut(rules.commonNames(), names));
+      return lockedOut(rules.commonNames(), names);
     }
     if (settings.peer().caCert().isEmpty() || hasSeparateCa(flags)) {
-      return List.of();
+      return Optional.empty();
     }
-    return List.of(
-        WarningCode.INSECURE_PORT.of(
-            "certificates of clients may be accepted on the peer port, which bypasses etcd's access control: "
-                + (names.equals(Set.of(ISSUED_NAME))
-                    ? "run e2d restart --all when all members are up and run e2d 2.0.0 or later"
-                    : remedy(names))));
+    return Optional.of(
+        new Problem(
+            WarningCode.INSECURE_PORT,
+            "certificates of clients may be accepted on the peer port, which bypasses etcd's access control",
+            !known.complete()
+                ? "e2d prints the remedy when all members are up and run e2d 2.0.0 or later"
+                : names.equals(Set.of(ISSUED_NAME)) ? "run e2d restart --all" : remedy(names)));
   }
 
   private boolean hasSeparateCa(List<String> flags) {
@@ -140,12 +149,15 @@ record PeerPort(EtcdSettings settings, PeerCertificates others) {
                 .toList());
   }
 
-  private static Optional<String> lockedOut(List<String> allowed, SortedSet<String> names) {
+  private static Optional<Problem> lockedOut(List<String> allowed, SortedSet<String> names) {
     return allowed.isEmpty() || allowed.containsAll(names)
         ? Optional.empty()
         : Optional.of(
-            "etcd refuses a node, because the common name of its peer certificate is not allowed: if that node belongs to this cluster, "
-                + remedy(Stream.concat(allowed.stream(), names.stream()).distinct().toList()));
+            new Problem(
+                WarningCode.ETCD_SETTINGS,
+                "etcd refuses a node, because the common name of its peer certificate is not allowed",
+                "if that node belongs to this cluster, "
+                    + remedy(Stream.concat(allowed.stream(), names.stream()).distinct().toList())));
   }
 
   private static String remedy(Collection<String> names) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.etcd.internal.tls.PemFiles;
 import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
-import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.gossip.PeerCertificates.CommonNames;
 import sh.crit.e2d.testkit.net.TestPki;
 import sh.crit.e2d.transport.tls.PortTrust;
 
@@ -129,7 +129,7 @@ class PeerPortTest {
         Stream.concat(Stream.of(node.settings().advertisePeer().text()), Stream.of(others))
             .map(url -> new Ballot.InitialMember(url, url))
             .toList();
-    return new PeerPort(node.settings(), () -> node.peerNames)
+    return new PeerPort(node.settings(), () -> new CommonNames(node.peerNames, true))
         .restrict(
             node.settings(),
             new EtcdLaunch("n1", EtcdLaunch.Mode.JOIN, members, "token", false, ""));
@@ -156,8 +156,12 @@ class PeerPortTest {
 
   @Test
   void theWarningPrintsTheNamesOfAllMembers() throws Exception {
-    List<Notice> notices =
-        new PeerPort(node.settings(), () -> Map.of("a", "db 2")).notices(List.of());
+    var notices =
+        new PeerPort(node.settings(), () -> new CommonNames(Map.of("a", "db 2"), true))
+            .problem(List.of());
+    var early = new PeerPort(node.settings(), () -> CommonNames.UNKNOWN).problem(List.of());
+    assertFalse(
+        early.orElseThrow().remedy().contains("config set"), "it would lock the others out");
     assertTrue(
         notices.toString().contains("etcd.flags.peer-cert-allowed-cn 'db 2,peer'"),
         notices.toString());
@@ -167,8 +171,8 @@ class PeerPortTest {
   void anEtcdThatRunsWithoutTheFlagIsReported() throws Exception {
     useIssuedName();
     assertTrue(
-        new PeerPort(node.settings(), Map::of)
-            .notices(List.of())
+        new PeerPort(node.settings(), () -> new CommonNames(Map.of(), true))
+            .problem(List.of())
             .toString()
             .contains("e2d restart --all"));
   }

@@ -24,6 +24,7 @@ import sh.crit.e2d.internal.cluster.Ballot;
 import sh.crit.e2d.internal.cluster.EtcdExit;
 import sh.crit.e2d.internal.etcd.process.EtcdLaunch;
 import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.gossip.PeerCertificates;
 import sh.crit.e2d.testkit.etcd.EtcdBinaries;
 import sh.crit.e2d.testkit.etcd.RealEtcd;
 import sh.crit.e2d.testkit.net.FreePorts;
@@ -100,7 +101,7 @@ final class TestNode {
             space,
             () -> {},
             new RestartFile(files, files.home(), () -> Optional.of(new byte[0])),
-            () -> peerNames);
+            () -> new PeerCertificates.CommonNames(peerNames, true));
     supervisors.add(supervisor);
     supervisor.admitClients(() -> true);
     return supervisor;
