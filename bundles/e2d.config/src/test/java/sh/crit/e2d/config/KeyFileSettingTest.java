@@ -70,6 +70,14 @@ class KeyFileSettingTest {
   }
 
   @Test
+  void aNodeWithDataStartsWithoutIt() throws IOException {
+    Files.createDirectories(dir.resolve("data/member"));
+    Files.delete(keyFile);
+    LoadResult.Loaded loaded = Loading.loaded(file("keyFile: FILE"), Map.of());
+    assertTrue(loaded.configuration().get(Keys.SNAPSHOT_ENCRYPTION));
+  }
+
+  @Test
   void aKeyInPlaceOfThePathIsNotRepeated() {
     String message = refusal("keyFile: '" + KEY.strip() + "'");
     assertTrue(message.contains("looks like a key") && !message.contains(KEY.strip()), message);

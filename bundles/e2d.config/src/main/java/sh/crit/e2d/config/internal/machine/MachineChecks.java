@@ -1,9 +1,11 @@
 package sh.crit.e2d.config.internal.machine;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.common.files.BackupKeyFile;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
@@ -57,6 +59,7 @@ public record MachineChecks(
     new CertificateCheck(loaded, Instant.now(), adoptsEtcd, problems).check();
     new PortRulesCheck(loaded, occasion, adoptsEtcd, problems).check();
     backupFolder();
+    keyFile();
     // If nothing runs in the current directory, use the processes of the configured one, because a
     // start adopts an etcd that was left running there.
     RecordedProcesses holders = own.equals(RecordedProcesses.NONE) ? there : own;
@@ -120,6 +123,22 @@ public record MachineChecks(
         occasion.before().filter(old -> now.quotaBytes() < old.quotaBytes()).isPresent();
     DatabaseQuota.problem(now)
         .ifPresent(problem -> problems.add(lowered, loaded.origin(Keys.ETCD_FLAGS), problem));
+  }
+
+  /**
+   * Refuses a key file that is being set or validated, although a node with data starts without it.
+   */
+  private void keyFile() {
+    Optional<Path> file = loaded.configuration().get(Keys.SNAPSHOT_KEY_FILE);
+    if (file.isPresent()
+        && (occasion instanceof Occasion.Validation
+            || occasion.changes(Keys.SNAPSHOT_KEY_FILE, loaded.configuration()))) {
+      try {
+        BackupKeyFile.read(file.get());
+      } catch (IOException e) {
+        problems.error(loaded.origin(Keys.SNAPSHOT_KEY_FILE), e.getMessage());
+      }
+    }
   }
 
   /**

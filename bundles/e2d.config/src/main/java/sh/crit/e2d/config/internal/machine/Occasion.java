@@ -18,6 +18,11 @@ public sealed interface Occasion {
     return false;
   }
 
+  /** Whether a command or an edit of the file gives this key the value that it has now. */
+  default boolean changes(Key<?> key, Configuration now) {
+    return sets(key) || before().filter(old -> !old.get(key).equals(now.get(key))).isPresent();
+  }
+
   /** The configuration that is being replaced, if it is known. */
   default Optional<Configuration> before() {
     return Optional.empty();

@@ -8,6 +8,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.Key;
@@ -105,19 +106,12 @@ public record PortRulesCheck(
                   MessageText.printable(name), PeerCertificates.ISSUED_NAME, PortRules.PEER_NAMES));
     } else if (!rules.allowsName(peer)) {
       problems.add(
-          changes(Keys.PEER_CERT) || changes(Keys.ETCD_FLAGS),
+          Stream.of(Keys.PEER_CERT, Keys.ETCD_FLAGS)
+              .anyMatch(key -> occasion.changes(key, loaded.configuration())),
           loaded.origin(Keys.PEER_CERT),
           "has no name that etcd.flags allows on the peer port, so members with the same flags refuse this one; add its common name '%s' to %s on all nodes"
               .formatted(MessageText.printable(name), PortRules.PEER_NAMES));
     }
-  }
-
-  private boolean changes(Key<?> key) {
-    return occasion.sets(key)
-        || occasion
-            .before()
-            .filter(old -> !old.get(key).equals(loaded.configuration().get(key)))
-            .isPresent();
   }
 
   /** Returns no certificate if the file is unusable, which {@link CertificateCheck} reports. */

@@ -10,9 +10,11 @@ import sh.crit.e2d.common.files.BackupKeyFile;
 import sh.crit.e2d.common.files.FileErrors;
 import sh.crit.e2d.common.files.PasswordFile;
 import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.internal.model.GivenValue.Scalar;
 import sh.crit.e2d.config.internal.model.MessageText;
+import sh.crit.e2d.internal.files.NodeFiles;
 
 /** Reads the configuration keys whose values are paths of files and directories. */
 public final class PathValues {
@@ -62,7 +64,10 @@ public final class PathValues {
     return path;
   }
 
-  /** Reads the path of a file that must already contain backup keys. */
+  /**
+   * Reads the path of a file that must already contain backup keys. A node with data only warns,
+   * because its etcd must start even if a secret store is late after an outage.
+   */
   static Optional<Path> keyFile(ValueParser values, Key<?> key) {
     if (values
         .draft()
@@ -77,7 +82,11 @@ public final class PathValues {
       try {
         BackupKeyFile.read(path.get());
       } catch (IOException e) {
-        values.refuse(key, e.getMessage());
+        if (Files.exists(new NodeFiles(values.get(Keys.DATA_DIR)).member())) {
+          values.warn(key, e.getMessage());
+        } else {
+          values.refuse(key, e.getMessage());
+        }
       }
     }
     return path;

@@ -47,6 +47,9 @@ final class KeyFileReader {
   Optional<String> problem() {
     return Optional.of(problem)
         .filter(text -> !text.isEmpty())
-        .map(text -> text + ". Until then, this node keeps its previous keys, and cannot restart");
+        .map(text ->
+            text
+                + ". Until then, this node "
+                + (keys.isEmpty() ? "takes no backups" : "keeps its previous keys"));
   }
 }

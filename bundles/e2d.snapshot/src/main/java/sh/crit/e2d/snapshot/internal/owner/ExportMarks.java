@@ -1,6 +1,5 @@
 package sh.crit.e2d.snapshot.internal.owner;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,20 +33,22 @@ public record ExportMarks(ChunkStore chunks, Catalog catalog) {
     return catalog.names().folder() + "exports.txt";
   }
 
-  private List<Long> read() throws E2dException {
+  private Optional<SealedText> stored() throws E2dException {
     try {
-      return SealedText.read(chunks, catalog.store(), name())
-          .text()
-          .lines()
-          .filter(line -> line.matches("\\d{1,18}"))
-          .map(Long::valueOf)
-          .toList();
+      return Optional.of(SealedText.read(chunks, catalog.store(), name()));
     } catch (E2dException e) {
       if (!Failures.isDamage(e) && !Failures.isAboutKey(e)) {
         Failures.rethrowUnless(e, ErrorCode.NOT_FOUND, ErrorCode.STORAGE_UNUSABLE);
       }
-      return List.of();
+      return Optional.empty();
     }
+  }
+
+  private static Stream<Long> revisions(Optional<SealedText> stored) {
+    return stored.stream()
+        .flatMap(each -> each.text().lines())
+        .filter(line -> line.matches("\\d{1,18}"))
+        .map(Long::valueOf);
   }
 
   /**
@@ -59,12 +60,15 @@ public record ExportMarks(ChunkStore chunks, Catalog catalog) {
   public Optional<String> add(Entry base, long revision) {
     try {
       if (!base.origin().timeline().diverged()) {
+        Optional<SealedText> old = stored();
         String text =
-            Stream.concat(Stream.of(revision), read().stream())
+            Stream.concat(Stream.of(revision), revisions(old))
                 .limit(KEPT)
                 .map(each -> each + "\n")
                 .collect(Collectors.joining());
-        new SealedText(text, base.seal().isPresent(), base.report().keyId())
+        // The export of an old backup must not bring its key back after a rotation.
+        Optional<String> key = old.flatMap(SealedText::keyId).or(base.report()::keyId);
+        new SealedText(text, base.seal().isPresent(), key)
             .write(chunks, catalog.store(), name(), Condition.NONE);
         return Optional.empty();
       }
@@ -79,7 +83,7 @@ public record ExportMarks(ChunkStore chunks, Catalog catalog) {
   boolean isOriginOf(Listing listing, Origin now) throws E2dException {
     // Each revision needs a Raft log entry, so a restored cluster's revision can exceed that of its
     // export by at most its Raft index.
-    return read().stream()
+    return revisions(stored())
         .flatMap(revision -> Stream.of(revision, revision + BUMP))
         .filter(begin ->
             begin <= now.revision()
