@@ -267,6 +267,7 @@ final class EtcdSupervisor implements CodedWarnings, EtcdProcess, AutoCloseable 
         WarningCode.ETCD_SETTINGS.all(binaryManager.adoption().warning()),
         WarningCode.INSECURE_PORT.all(settings.openPorts()),
         peerPortProblem().map(PeerPort.Problem::notice).stream().toList(),
+        WarningCode.CERTIFICATE.all(binaryManager.tlsProblems()),
         WarningCode.CLIENT_REJECTED.all(rejected.warnings()));
   }
 

@@ -46,6 +46,7 @@ final class LocalBinaryManager implements BinaryManager {
   private final Defragmenter defragmenter;
   private final FlagChoice choice;
   private final Adoption adoption;
+  private final ReplacedTlsFiles tlsFiles;
   private volatile Optional<String> refusedFlags = Optional.empty();
 
   /** The ID of the last etcd process whose flags were saved as working, once it served clients. */
@@ -61,6 +62,7 @@ final class LocalBinaryManager implements BinaryManager {
     this.settings = settings;
     this.choice = new FlagChoice(settings);
     this.running = running;
+    this.tlsFiles = new ReplacedTlsFiles(settings);
     this.locator =
         new BinaryLocator(
             settings.binary(), settings.home(), searchPath, settings.files().etcdLaunch());
@@ -130,6 +132,11 @@ final class LocalBinaryManager implements BinaryManager {
   /** Returns the flags of the running etcd; empty unless its peer port has TLS. */
   Optional<List<String>> flagsWithPeerTls() {
     return record().filter(LaunchRecord::servesPeersByTls).map(LaunchRecord::flags);
+  }
+
+  /** Returns why the running etcd refuses all new connections with TLS. */
+  List<String> tlsProblems() {
+    return record().map(tlsFiles::problems).orElse(List.of());
   }
 
   private Optional<LaunchRecord> last() {

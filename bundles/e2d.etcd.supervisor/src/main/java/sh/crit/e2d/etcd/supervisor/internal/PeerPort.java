@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -120,7 +119,7 @@ record PeerPort(EtcdSettings settings, PeerCertificates others) {
    */
   Optional<Problem> problem(List<String> flags) {
     PeerCertificates.CommonNames known = others.commonNames();
-    SortedSet<String> names = new TreeSet<>(known.byPeerUrl().values());
+    Set<String> names = new TreeSet<>(known.byPeerUrl().values());
     ownName().ifPresent(names::add);
     PortRules rules =
         PortRules.ofPeers(restricted().recall().isPresent() ? List.of(ONLY_ISSUED) : flags);
@@ -149,7 +148,7 @@ record PeerPort(EtcdSettings settings, PeerCertificates others) {
                 .toList());
   }
 
-  private static Optional<Problem> lockedOut(List<String> allowed, SortedSet<String> names) {
+  private static Optional<Problem> lockedOut(List<String> allowed, Set<String> names) {
     return allowed.isEmpty() || allowed.containsAll(names)
         ? Optional.empty()
         : Optional.of(

@@ -102,6 +102,20 @@ class PeerPortTest {
     assertFalse(warns(supervisor));
   }
 
+  @Test
+  void aHalfRenewedCertificateAndABrokenListAreReported() throws Exception {
+    Path list = node.pki.revoke(dir.resolve("ca.crl"));
+    node.flags = Stream.concat(node.flags.stream(), Stream.of("--peer-crl-file=" + list)).toList();
+    EtcdSupervisor supervisor = start();
+    assertFalse(supervisor.warnings().toString().contains("refuses new connections"));
+    Files.writeString(list, "moved");
+    assertFalse(admits("peer"));
+    assertTrue(supervisor.warnings().toString().contains("is not a certificate revocation list"));
+    Files.copy(
+        node.pki.cert("earlier"), node.pki.cert("server"), StandardCopyOption.REPLACE_EXISTING);
+    assertTrue(supervisor.warnings().toString().contains("server.crt is not the certificate of"));
+  }
+
   /** Gives the member a peer certificate with the name of those that e2d issues. */
   private void useIssuedName() throws Exception {
     node.pki.issue("e2d-peer", TestPki.Form.PKCS8_EC);
