@@ -6,7 +6,8 @@ import sh.crit.e2d.spi.discovery.DiscoveryProvider;
 
 /**
  * Provides {@code e2d doctor} with findings from the configured {@link DiscoveryProvider}, or about
- * the backup store or the peer port. An OSGi service of e2d, which plugins do not implement.
+ * the backup store, the certificates or the peer port. An OSGi service of e2d, which plugins do not
+ * implement.
  *
  * <p><b>Threading.</b> May be called from any thread; blocks for seconds. <b>Errors.</b> None: a
  * failure is returned as a finding.

@@ -4,11 +4,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.model.Stance;
@@ -92,6 +94,18 @@ public final class CurrentCluster {
   }
 
   private static E2dException withoutQuorum(E2dException cause, String unresponsive) {
+    if (Stream.<Throwable>iterate(cause, Objects::nonNull, Throwable::getCause)
+        .anyMatch(SSLException.class::isInstance)) {
+      // The members may well have a quorum, so a recovery would be the wrong advice.
+      return new E2dException(
+          cause.code(),
+          "order",
+          cause.subject(),
+          "refused: this node has no TLS connection to etcd ("
+              + cause.getMessage()
+              + "); nothing was changed. e2d doctor checks the certificates",
+          cause);
+    }
     return new E2dException(
         cause.code(),
         "order",

@@ -23,10 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.api.service.DoctorView.Finding;
+import sh.crit.e2d.api.service.DoctorView.Result;
 import sh.crit.e2d.internal.crypto.CertificateView;
 import sh.crit.e2d.internal.crypto.NodeCertificates;
 import sh.crit.e2d.internal.etcd.process.EtcdProcess;
 import sh.crit.e2d.internal.files.NodeFiles;
+import sh.crit.e2d.internal.node.PlatformCheck;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.notice.WarningSource;
@@ -34,12 +37,12 @@ import sh.crit.e2d.internal.runtime.Loop;
 
 /** Monitors, issues and renews the node's certificates, if any are configured. */
 @Component(
-    service = {NodeCertificates.class, WarningSource.class},
+    service = {NodeCertificates.class, WarningSource.class, PlatformCheck.class},
     immediate = true,
     configurationPid = "sh.crit.e2d.certificates",
     configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = CertificatesComponent.Config.class)
-public final class CertificatesComponent implements NodeCertificates, WarningSource {
+public final class CertificatesComponent implements NodeCertificates, WarningSource, PlatformCheck {
   private static final Logger LOG = LoggerFactory.getLogger(CertificatesComponent.class);
   private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
   private static final Duration MAX_INTERVAL = Duration.ofMinutes(1);
@@ -186,6 +189,20 @@ public final class CertificatesComponent implements NodeCertificates, WarningSou
   @Override
   public List<Notice> notices() {
     return WarningCode.CERTIFICATE.all(warnings());
+  }
+
+  @Override
+  public List<Finding> findings(String node) {
+    return keeper.update().stream()
+        .filter(each -> !each.problem().isEmpty())
+        .map(each ->
+            new Finding(
+                node,
+                "certificates",
+                each.usable() ? Result.WARNING : Result.FAILED,
+                line(each),
+                "replace the file"))
+        .toList();
   }
 
   /** Formats a problem, and adds the file's path unless the problem already contains it. */

@@ -2,12 +2,12 @@ package sh.crit.e2d.crypto.internal.pki;
 
 import java.security.cert.X509Certificate;
 import java.util.stream.Stream;
-import org.bouncycastle.asn1.ASN1String;
 import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import sh.crit.e2d.internal.crypto.NodeCertificates;
+import sh.crit.e2d.transport.tls.CertificateNames;
 
 /**
  * Builds and reads the subjects of certificates.
@@ -36,11 +36,7 @@ final class Subjects {
    * several, returns the last, as etcd does.
    */
   static String commonName(X509Certificate certificate) {
-    return Stream.of(of(certificate).getRDNs())
-        .flatMap(part -> Stream.of(part.getTypesAndValues()))
-        .filter(each -> each.getType().equals(BCStyle.CN))
-        .map(each -> each.getValue() instanceof ASN1String text ? printable(text.getString()) : "")
-        .reduce("", (earlier, later) -> later);
+    return printable(CertificateNames.commonName(certificate));
   }
 
   static String printable(String name) {
