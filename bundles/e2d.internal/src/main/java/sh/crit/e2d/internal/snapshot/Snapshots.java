@@ -23,6 +23,14 @@ import sh.crit.e2d.internal.node.CompanionView;
  * UNREACHABLE for the store, PRECONDITION_FAILED for operations that would cause damage.
  */
 public interface Snapshots {
+  /**
+   * Returns the same service for the store in {@code snapshot.secondary}; empty if there is none.
+   * This service concerns the first store, but makes backups in both, and finds an ID in either.
+   */
+  default Optional<Snapshots> secondary() {
+    return Optional.empty();
+  }
+
   /** Returns the status of backups on this node, without accessing the store. */
   State state();
 
