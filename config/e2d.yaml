@@ -84,6 +84,8 @@ listen:
 # Backups are disabled until you set file (live).
 #snapshot:
 #  file: file:///var/backups/etcd/snapshot
+  # A second backup store, which receives its own backups on the same schedule.
+#  secondary: s3://offsite/etcd/snapshot
   # Another cluster's backup store, used read-only. Nodes without data or backups restore from it.
 #  restoreFrom: file:///mnt/production/etcd/snapshot
   # The interval of full backups. auto takes them as needed, which uploads much less. Default: 5m.

@@ -458,6 +458,17 @@ public final class Keys {
               "URL of the latest backup, or `off`. A node that finds a backup there never bootstraps"
                   + " an empty cluster automatically.");
 
+  public static final Key<Optional<String>> SNAPSHOT_SECONDARY =
+      key(
+              "snapshot.secondary",
+              "E2D_SNAPSHOT_SECONDARY",
+              Syntax.<Optional<String>>dependent(LITERAL))
+          .defaultInWords("[remembered](behaviour.md#what-a-node-remembers), or else none")
+          .property("secondary", Pid.SNAPSHOT)
+          .property("secondaryUrl", Pid.CORE)
+          .means(
+              "URL of the latest backup in a [second store](../operate/second-store.md), or `off`.");
+
   public static final Key<Optional<String>> RESTORE_FROM =
       key(
               "snapshot.restoreFrom",

@@ -72,7 +72,8 @@ class PidPropertiesTest {
                 "defragmenting",
                 "maintenanceWindow",
                 "follow",
-                "backupUrl"),
+                "backupUrl",
+                "secondaryUrl"),
             "sh.crit.e2d.etcd",
             Set.of(
                 "dataDir",
@@ -143,6 +144,7 @@ class PidPropertiesTest {
                 "keepDailyMillis",
                 "keepAtLeast",
                 "storeEndpoint",
+                "secondary",
                 "restoreFrom",
                 "companionOf",
                 "saveFiles",
