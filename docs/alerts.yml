@@ -143,36 +143,44 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "a standby is stopped, or a primary is fenced or cannot reach its backup store; see e2d status"
+      # With two stores, the metrics e2d_store_backup_* take the place of e2d_backup_*, so that an alert names its store.
       - alert: E2dBackupFails
-        expr: e2d_backup_failing{job="e2d"} == 1
+        expr: (e2d_store_backup_failing{job="e2d"} or on (instance) e2d_backup_failing{job="e2d"}) == 1
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "backups are failing on {{ $labels.instance }}; see e2d snapshot status"
+          summary: "backups are failing{{ with $labels.store }} in {{ . }}{{ end }} on {{ $labels.instance }}; see e2d snapshot status"
       - alert: E2dChangesNotStored
-        expr: max(e2d_backup_changes_overdue{job="e2d"}) == 1
+        expr: max by (store) (e2d_store_backup_changes_overdue{job="e2d"} or on (instance) e2d_backup_changes_overdue{job="e2d"}) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "incremental backups are overdue; see e2d status"
+          summary: "incremental backups are overdue{{ with $labels.store }} in {{ . }}{{ end }}; see e2d status"
       - alert: E2dBackupWarning
-        expr: e2d_backup_warnings{job="e2d"} > 0 unless e2d_backup_failing{job="e2d"} == 1
+        expr: >-
+          (e2d_store_backup_warnings{job="e2d"} or on (instance) e2d_backup_warnings{job="e2d"}) > 0
+          unless (e2d_store_backup_failing{job="e2d"} or on (instance) e2d_backup_failing{job="e2d"}) == 1
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "the backup store has a problem; see e2d status on {{ $labels.instance }}"
+          summary: "the backup store{{ with $labels.store }} {{ . }}{{ end }} has a problem; see e2d status on {{ $labels.instance }}"
       - alert: E2dBackupTooOld
-        expr: time() - max(e2d_backup_current_time_seconds{job="e2d"}) > 86400
+        expr: >-
+          time() - max by (store) (
+            e2d_store_backup_current_time_seconds{job="e2d"} or on (instance) e2d_backup_current_time_seconds{job="e2d"}
+          ) > 86400
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "no verified full or incremental backup covers the last day's writes"
+          summary: "no verified full or incremental backup{{ with $labels.store }} in {{ . }}{{ end }} covers the last day's writes"
       - alert: E2dBackupNone
-        expr: max(e2d_backup_configured{job="e2d"}) == 1 unless on () max(e2d_backup_verified_time_seconds{job="e2d"})
+        expr: >-
+          count by (store) (e2d_store_backup_failing{job="e2d"} or on (instance) e2d_backup_configured{job="e2d"} == 1)
+          unless on (store) (e2d_store_backup_verified_time_seconds{job="e2d"} or on (instance) e2d_backup_verified_time_seconds{job="e2d"})
         for: 1h
         labels: {severity: critical}
         annotations:
-          summary: "backups are configured, but no verified backup exists"
+          summary: "backups are configured, but no verified backup exists{{ with $labels.store }} in {{ . }}{{ end }}"
   - name: etcd
     rules:
       - alert: EtcdGone

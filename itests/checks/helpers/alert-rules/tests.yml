@@ -191,3 +191,21 @@ tests:
           - {labels: '{alertname="E2dChangesNotStored"}', value: 1}
           - {labels: '{alertname="E2dBackupTooOld"}', value: 1}
           - {labels: '{alertname="E2dBackupNone"}', value: 1}
+
+  - name: with two stores, an alert names its store and is not repeated for the first
+    interval: 1m
+    input_series:
+      - {series: 'e2d_backup_configured{job="e2d", instance="n1"}', values: 1x120}
+      - {series: 'e2d_backup_failing{job="e2d", instance="n1"}', values: 1x120}
+      - {series: 'e2d_backup_verified_time_seconds{job="e2d", instance="n1"}', values: 1x120}
+      - {series: 'e2d_store_backup_failing{job="e2d", instance="n1", store="a"}', values: 1x120}
+      - {series: 'e2d_store_backup_failing{job="e2d", instance="n1", store="b"}', values: 0x120}
+      - {series: 'e2d_store_backup_verified_time_seconds{job="e2d", instance="n1", store="a"}', values: 1x120}
+      - {series: 'e2d_store_backup_changes_overdue{job="e2d", instance="n1", store="b"}', values: 1x120}
+    promql_expr_test:
+      - eval_time: 2h
+        expr: count by (alertname, store) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="E2dBackupFails", store="a"}', value: 1}
+          - {labels: '{alertname="E2dBackupNone", store="b"}', value: 1}
+          - {labels: '{alertname="E2dChangesNotStored", store="b"}', value: 1}

@@ -16,41 +16,43 @@ let companion;
 let summary;
 let restorable;
 let traffic;
+/** The second store, if there is one. */
+let secondary;
 let dataDir;
 /** Up to where the node that records the changes has stored them; empty if none does. */
 let reach = "";
 let picked = false;
 
-function promise() {
+function promise(summary) {
   return summary.promise === 0
     ? "none: backups are taken only on demand"
     : `a backup is late if a write has waited ${duration(summary.promise)} for it`;
 }
 
-function lastTest() {
+function lastTest({ backups, restorable, flag }) {
   const tested = backups.filter((backup) => backup.drilled).sort((a, b) => millis(b.drilled) - millis(a.drilled))[0];
   if (!tested && restorable?.testTime) return ["passed ", age(restorable.testTime)];
   return tested
     ? ["passed ", age(tested.drilled), `, with the backup of ${dateTime(tested.time)}`]
-    : ["none of these backups has been tested: ", el("code", {}, "e2d snapshot drill")];
+    : ["none of these backups has been tested: ", el("code", {}, `e2d snapshot drill${flag}`)];
 }
 
-function anySecond() {
+function anySecond({ restorable }) {
   return (
     restorable?.fromTime &&
     `any point in time from ${dateTime(restorable.fromTime)} to ${dateTime(restorable.toTime)} UTC`
   );
 }
 
-function restoreTime() {
+function restoreTime({ restorable, flag }) {
   if (!restorable) return "";
-  if (!restorable.testTime) return "not measured yet: run e2d snapshot drill, or set snapshot.drillInterval";
+  if (!restorable.testTime) return `not measured yet: run e2d snapshot drill${flag}, or set snapshot.drillInterval`;
   const changes = restorable.changesSize > 0 ? ` with ${bytes(restorable.changesSize)} of changes` : "";
   const time = duration(Math.max(1, restorable.restoreMillis / 1000));
   return `about ${time}${changes}, scaled from the restore test of ${dateTime(restorable.testTime)}`;
 }
 
-function lastDay() {
+function lastDay({ traffic }) {
   if (!traffic) return "";
   const parts = [
     `${bytes(traffic.uploaded)} uploaded, ${bytes(traffic.downloaded)} downloaded, ${count(traffic.requests, "request")}`,
@@ -60,30 +62,46 @@ function lastDay() {
   return parts.filter(Boolean).join("; ");
 }
 
+function describe(store) {
+  const { summary, restorable, reach } = store;
+  if (!summary) return el("p", { class: "bad" }, "No backups are configured: set snapshot.file.");
+  if (!summary.read) return el("p", {}, `Reading ${summary.url}…`);
+  return terms([
+    ["Restorable", anySecond(store)],
+    [
+      restorable?.fromTime ? "Last full backup" : "Newest verified",
+      summary.verified
+        ? [`${dateTime(summary.verified)} UTC, `, age(summary.verified)]
+        : el("span", { class: "bad" }, "none"),
+    ],
+    ["Schedule", promise(summary)],
+    ["Last failure", summary.failure && el("span", { class: "bad" }, summary.failure)],
+    ["Unreadable", summary.unreadable && el("span", { class: "bad" }, summary.unreadable)],
+    ["Incremental backups", reach],
+    ["Next", summary.next && [age(summary.next), " at the latest"]],
+    ["Restore test", lastTest(store)],
+    ["Restore time", restoreTime(store)],
+    ["Store", summary.url],
+    ["Last 24 hours", lastDay(store)],
+  ]);
+}
+
+function showStore(id, store, title) {
+  const outlook = [anySecond(store), restoreTime(store), lastDay(store)];
+  const tests = store.backups.map((backup) => backup.drilled);
+  render(id, [store.summary ?? null, store.reach, outlook, tests, title], () => [
+    title && el("h3", {}, title),
+    describe(store),
+  ]);
+}
+
 function showSummary() {
-  const outlook = [anySecond(), restoreTime(), lastDay()];
-  render("backups", [summary ?? null, reach, outlook, backups.map((backup) => backup.drilled)], () => {
-    if (!summary) return el("p", { class: "bad" }, "No backups are configured: set snapshot.file.");
-    if (!summary.read) return el("p", {}, `Reading ${summary.url}…`);
-    return terms([
-      ["Restorable", anySecond()],
-      [
-        restorable?.fromTime ? "Last full backup" : "Newest verified",
-        summary.verified
-          ? [`${dateTime(summary.verified)} UTC, `, age(summary.verified)]
-          : el("span", { class: "bad" }, "none"),
-      ],
-      ["Schedule", promise()],
-      ["Last failure", summary.failure && el("span", { class: "bad" }, summary.failure)],
-      ["Unreadable", summary.unreadable && el("span", { class: "bad" }, summary.unreadable)],
-      ["Incremental backups", reach],
-      ["Next", summary.next && [age(summary.next), " at the latest"]],
-      ["Restore test", lastTest()],
-      ["Restore time", restoreTime()],
-      ["Store", summary.url],
-      ["Last 24 hours", lastDay()],
-    ]);
-  });
+  showStore("backups", { summary, restorable, traffic, reach, backups, flag: "" }, secondary && "First store");
+  byId("secondary").hidden = !secondary;
+  if (!secondary) return;
+  const its = secondary.backups;
+  const store = { ...secondary, summary: its, reach: its.reach, backups: [], flag: " --url secondary" };
+  showStore("secondary", store, "Second store");
 }
 
 function ofDay(date) {
@@ -239,6 +257,7 @@ export function showBackups(details, directory) {
   summary = details.backups;
   restorable = details.restorable;
   traffic = details.traffic;
+  secondary = details.secondary;
   const recorder = details.nodes.find((node) => node.report.reach);
   reach = summary?.reach || (recorder?.report.reach ?? "");
   showSummary();

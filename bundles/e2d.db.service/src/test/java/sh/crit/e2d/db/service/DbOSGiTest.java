@@ -143,6 +143,7 @@ class DbOSGiTest {
             List.of(),
             NodeStatusView.BackupHealth.PENDING,
             Optional.empty(),
+            List.of(),
             List.of());
     return (NodeService)
         Proxy.newProxyInstance(

@@ -70,6 +70,17 @@ public enum Cause {
           BACKUP_INCOMPLETE,
           BACKUP_LATE);
 
+  /** The causes that each backup store has for itself. */
+  static final List<Cause> OF_STORE =
+      List.of(
+          WRONG_BACKUP,
+          TWO_HISTORIES,
+          BACKUP_FAILING,
+          BACKUP_UNUSABLE,
+          BACKUP_INCOMPLETE,
+          BACKUP_LATE,
+          BACKUP_PENDING);
+
   final String summary;
   private final String code;
 
@@ -89,6 +100,16 @@ public enum Cause {
   /** Whether a warning shows a problem of this kind. */
   public boolean isShownBy(Notice warning) {
     return warnings.contains(warning.code());
+  }
+
+  /** Whether a warning shows a problem that each backup store has for itself. */
+  public static boolean concernsStore(Notice warning) {
+    return OF_STORE.stream().anyMatch(cause -> cause.isShownBy(warning));
+  }
+
+  /** Whether this is the code of a cause that each backup store has for itself. */
+  public static boolean concernsStore(String code) {
+    return OF_STORE.stream().anyMatch(cause -> cause.code.equals(code));
   }
 
   /** Whether a restore might not get the data that the backups seem to have. */

@@ -1,7 +1,10 @@
 package sh.crit.e2d.internal.health;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.NodeStatusView.BackupHealth;
@@ -13,6 +16,8 @@ import sh.crit.e2d.internal.node.NodeStatusView.BackupHealth;
  * @param rpoSeconds the age of the oldest write that is not backed up; 0 if there is no such write,
  *     and empty if that is not known
  * @param problems the problems, the most serious first
+ * @param stores for each of two stores, the judgement if it were the only one; empty unless there
+ *     are two. {@code backups} and {@code rpoSeconds} then concern the first
  */
 public record Judgement(
     Writes writes,
@@ -20,7 +25,8 @@ public record Judgement(
     BackupHealth backups,
     Optional<Long> rpoSeconds,
     List<Problem> problems,
-    Advice advice) {
+    Advice advice,
+    Map<String, Judgement> stores) {
 
   /** An action, and what it refers to. */
   public record Advice(Action action, String subject) {
@@ -56,6 +62,9 @@ public record Judgement(
     if (advice.action() == Action.FIX_STORE) {
       return "this node cannot get a backup from the store";
     }
+    if (!stores.isEmpty()) {
+      return perStore(Judgement::backupsText);
+    }
     return switch (backups) {
       case NOT_CONFIGURED -> "no backups are configured";
       case PENDING -> "this node knows no backup of this cluster yet";
@@ -64,7 +73,16 @@ public record Judgement(
     };
   }
 
+  private String perStore(Function<Judgement, String> text) {
+    return stores.entrySet().stream()
+        .map(each -> each.getKey() + ": " + text.apply(each.getValue()))
+        .collect(Collectors.joining("; "));
+  }
+
   private String rpoText() {
+    if (!stores.isEmpty()) {
+      return perStore(its -> its.rpoSeconds.map(HumanText::seconds).orElse("unknown"));
+    }
     if (rpoSeconds.isPresent()) {
       return rpoSeconds.get() == 0
           ? "0 s: all writes are backed up"

@@ -8,6 +8,7 @@ public enum Risk {
   STORELESS("intact and replicated; %s"),
   FEWER_REPLICAS("intact, with fewer replicas than intended; %s"),
   BACKUPS("intact, but at risk if all members are lost: %s"),
+  ONE_STORE("intact, but fully backed up in only one of the two stores; %s"),
   INCOMPLETE_BACKUPS(
       "intact, but at risk if all members are lost: backups are incomplete or damaged"),
   LEADER_SILENT(

@@ -2,8 +2,10 @@ package sh.crit.e2d.internal.health;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.Predicate;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.common.waiting.WaitingState;
@@ -11,6 +13,7 @@ import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.NodeStatusView.BackupHealth;
+import sh.crit.e2d.internal.node.StoreStatus;
 import sh.crit.e2d.internal.standby.StandbyView;
 
 /**
@@ -25,6 +28,7 @@ public final class Triage {
   private final NodeStatusView status;
   private final Facts facts;
   private final List<Problem> problems = new ArrayList<>();
+  private final SequencedMap<String, Judgement> stores = new LinkedHashMap<>();
 
   private Triage(NodeStatusView status) {
     this.status = status;
@@ -48,10 +52,25 @@ public final class Triage {
     Writes writes = readFailed && writes() == Writes.ACCEPTED ? Writes.READ_FAILED : writes();
     findOutage(writes);
     status.ailments().forEach(ailment -> problems.add(problem(ailment)));
+    status.stores().forEach(this::judgeStore);
     for (Cause cause : Cause.values()) {
-      find(cause).filter(any -> !has(cause::equals)).ifPresent(problems::add);
+      if (stores.isEmpty() || !Cause.OF_STORE.contains(cause)) {
+        find(cause).filter(any -> !has(cause::equals)).ifPresent(problems::add);
+      }
     }
     problems.sort(Comparator.comparing(Problem::cause));
+    Judgement.Advice advice = new Adviser(facts, writes, problems).advise();
+    if (!stores.isEmpty()) {
+      Judgement first = stores.firstEntry().getValue();
+      return new Judgement(
+          writes,
+          riskWithTwoStores(),
+          first.backups(),
+          first.rpoSeconds(),
+          List.copyOf(problems),
+          advice,
+          stores);
+    }
     BackupHealth backups = has(Cause::failsBackups) ? BackupHealth.FAILING : status.backups();
     // While backups fail, nothing proves that the store still has the writes.
     Optional<Long> rpo =
@@ -59,8 +78,31 @@ public final class Triage {
             .rpoSeconds()
             .filter(age -> facts.hasQuorum() && !has(Cause::discreditsBackups))
             .filter(age -> age > 0 || backups == BackupHealth.OK);
-    Judgement.Advice advice = new Adviser(facts, writes, problems).advise();
-    return new Judgement(writes, risk(backups), backups, rpo, List.copyOf(problems), advice);
+    return new Judgement(
+        writes, risk(backups), backups, rpo, List.copyOf(problems), advice, stores);
+  }
+
+  private void judgeStore(StoreStatus store) {
+    Judgement alone = judge(status.only(store));
+    stores.put(store.name(), alone);
+    alone.problems().stream()
+        .filter(each -> Cause.OF_STORE.contains(each.cause()))
+        .forEach(each -> problems.add(each.in(store.name())));
+  }
+
+  /** The data is as safe as the better store makes it, but less safe than intended. */
+  private Risk riskWithTwoStores() {
+    List<Risk> risks = stores.values().stream().map(Judgement::risk).toList();
+    List<Risk> others =
+        risks.stream()
+            .filter(each -> each != Risk.BACKUPS && each != Risk.INCOMPLETE_BACKUPS)
+            .toList();
+    if (others.size() == 1) {
+      return Risk.ONE_STORE;
+    } else if (others.isEmpty()) {
+      return risks.contains(Risk.INCOMPLETE_BACKUPS) ? Risk.INCOMPLETE_BACKUPS : Risk.BACKUPS;
+    }
+    return risks.contains(Risk.EMPTY) ? Risk.EMPTY : risks.getFirst();
   }
 
   private Writes writes() {
@@ -120,7 +162,8 @@ public final class Triage {
     return new Problem(
         ailment.cause() == HealthProblem.Cause.DATA_DIFFERS ? Cause.DATA_DIFFERS : cause,
         ailment.member().isEmpty() ? List.of() : List.of(ailment.member()),
-        ailment.summary());
+        ailment.summary(),
+        "");
   }
 
   private Optional<Problem> find(Cause cause) {
@@ -149,7 +192,7 @@ public final class Triage {
         List<String> paused = names(facts.members(each -> status.paused().contains(each.name())));
         yield Optional.of(
             paused.isEmpty()
-                ? new Problem(cause, paused, "a node is paused, or was asked to leave")
+                ? new Problem(cause, paused, "a node is paused, or was asked to leave", "")
                 : Problem.of(cause, paused));
       }
       default ->
@@ -179,7 +222,7 @@ public final class Triage {
         };
     Problem problem = Problem.of(Cause.MEMBER_LOST, names(lost));
     return Optional.of(
-        new Problem(problem.cause(), problem.nodes(), problem.summary() + "; " + margin));
+        new Problem(problem.cause(), problem.nodes(), problem.summary() + "; " + margin, ""));
   }
 
   private static List<String> names(List<MemberView> members) {

@@ -49,6 +49,8 @@ import sh.crit.e2d.internal.standby.StandbyView;
  * @param rpoSeconds the age of the oldest write that no node has backed up; 0 if there is no such
  *     write, and empty if the age is not known
  * @param reports the problems that the nodes, including this one, report of themselves
+ * @param stores both backup stores, the first one first; empty unless there are two. The other
+ *     components concern the first store, except that the warnings are those of both
  */
 public record NodeStatusView(
     String node,
@@ -80,8 +82,8 @@ public record NodeStatusView(
     List<Notice> codedWarnings,
     BackupHealth backups,
     Optional<Long> rpoSeconds,
-    List<Report> reports) {
-
+    List<Report> reports,
+    List<StoreStatus> stores) {
   /**
    * A problem that a node reports of itself.
    *
@@ -124,20 +126,25 @@ public record NodeStatusView(
     // The command line may read the status of a node that still runs 1.1.0.
     rpoSeconds = rpoSeconds == null ? Optional.empty() : rpoSeconds;
     reports = reports == null ? List.of() : List.copyOf(reports);
+    stores = stores == null ? List.of() : List.copyOf(stores);
   }
 
   /** Returns a copy with the cluster's role in a standby setup. */
   public NodeStatusView with(Optional<StandbyView> part) {
-    return with(part, ailments, restores, backups, rpoSeconds, reports);
+    return with(part, ailments, restores, own(), stores);
+  }
+
+  private StoreStatus own() {
+    return new StoreStatus(
+        "", lastSnapshot, backups, rpoSeconds, companion, codedWarnings, reports);
   }
 
   private NodeStatusView with(
       Optional<StandbyView> part,
       List<HealthProblem> found,
       List<RestoreView> running,
-      BackupHealth health,
-      Optional<Long> rpo,
-      List<Report> reported) {
+      StoreStatus store,
+      List<StoreStatus> both) {
     return new NodeStatusView(
         node,
         state,
@@ -155,7 +162,7 @@ public record NodeStatusView(
         gossipSecured,
         present,
         paused,
-        lastSnapshot,
+        store.lastSnapshot(),
         certificates,
         waitingFor,
         warnings,
@@ -163,27 +170,60 @@ public record NodeStatusView(
         part,
         found,
         running,
-        companion,
+        store.companion(),
         codedWaits,
-        codedWarnings,
-        health,
-        rpo,
-        reported);
+        store.codedWarnings(),
+        store.backups(),
+        store.rpoSeconds(),
+        store.reports(),
+        both);
   }
 
   /** Returns a copy with these health problems. */
   public NodeStatusView withHealthProblems(List<HealthProblem> found) {
-    return with(standby, found, restores, backups, rpoSeconds, reports);
+    return with(standby, found, restores, own(), stores);
   }
 
   /** Returns a copy with these restores. */
   public NodeStatusView withRestores(List<RestoreView> running) {
-    return with(standby, ailments, running, backups, rpoSeconds, reports);
+    return with(standby, ailments, running, own(), stores);
   }
 
   /** Returns a copy with what all nodes together know. */
   public NodeStatusView with(BackupHealth health, Optional<Long> rpo, List<Report> reported) {
-    return with(standby, ailments, restores, health, rpo, reported);
+    StoreStatus first =
+        new StoreStatus("", lastSnapshot, health, rpo, companion, codedWarnings, reported);
+    return with(standby, ailments, restores, first, stores);
+  }
+
+  /** Returns a copy with the status of two stores, or of none. */
+  public NodeStatusView withStores(List<StoreStatus> both) {
+    return with(standby, ailments, restores, own(), both);
+  }
+
+  /** Returns the status as it would be if one of the two stores were the only one. */
+  public NodeStatusView only(StoreStatus store) {
+    Stream<Notice> warned = codedWarnings.stream().filter(each -> !Cause.concernsStore(each));
+    Stream<Report> reported = reports.stream().filter(each -> !Cause.concernsStore(each.cause()));
+    StoreStatus whole =
+        new StoreStatus(
+            "",
+            store.lastSnapshot(),
+            store.backups(),
+            store.rpoSeconds(),
+            store.companion(),
+            Stream.concat(warned, store.codedWarnings().stream()).toList(),
+            Stream.concat(reported, store.reports().stream()).toList());
+    return with(standby, ailments, restores, whole, List.of());
+  }
+
+  /** Returns {@link #only} the store with this name, or this status if there is no such store. */
+  public NodeStatusView only(String name) {
+    return stores.stream()
+        .filter(each -> each.name().equals(name))
+        .findFirst()
+        .map(this::only)
+        .orElse(this);
   }
 
   /** The names of the nodes that report a problem, sorted. */

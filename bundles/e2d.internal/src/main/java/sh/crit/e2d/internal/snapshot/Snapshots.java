@@ -3,13 +3,16 @@ package sh.crit.e2d.internal.snapshot;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.service.DoctorView;
 import sh.crit.e2d.internal.health.Cause;
 import sh.crit.e2d.internal.node.CompanionView;
+import sh.crit.e2d.internal.notice.Notice;
 
 /**
  * Backups, for commands and monitoring. An OSGi service, registered while {@code snapshot.file} is
@@ -29,6 +32,22 @@ public interface Snapshots {
    */
   default Optional<Snapshots> secondary() {
     return Optional.empty();
+  }
+
+  /**
+   * Returns both stores by name, the first one first; empty unless there are two. A name is a URL
+   * without its query, which may hold a token, and ends in " (secondary)" if the two would be
+   * equal.
+   */
+  default SequencedMap<String, Snapshots> byName() {
+    SequencedMap<String, Snapshots> both = new LinkedHashMap<>();
+    secondary()
+        .ifPresent(second -> {
+          both.put(state().withoutQuery(), this);
+          String name = second.state().withoutQuery();
+          both.put(both.containsKey(name) ? name + " (secondary)" : name, second);
+        });
+    return both;
   }
 
   /** Returns the status of backups on this node, without accessing the store. */
@@ -225,6 +244,7 @@ public interface Snapshots {
    *     time; empty if they have, or if this node does not know
    * @param cause the kind of the problem; empty without one, and while the first backup is awaited
    * @param promise how long a write may wait for a backup before that is late; zero for no limit
+   * @param codedWarnings the warnings that {@code warnings} counts
    */
   record State(
       String url,
@@ -237,7 +257,12 @@ public interface Snapshots {
       int warnings,
       String changesOverdue,
       Optional<Cause> cause,
-      Duration promise) {}
+      Duration promise,
+      List<Notice> codedWarnings) {
+    public String withoutQuery() {
+      return url.split("\\?", 2)[0];
+    }
+  }
 
   /**
    * The result of a restore test.
@@ -250,6 +275,10 @@ public interface Snapshots {
    *     only the revision
    * @param millis how long the test took
    * @param notes findings about the control plane files, one line each
+   * @param store the URL of the tested store
+   * @param node the node that ran the test, or the host name if no node did
+   * @param lastWriteTime when the last restored write was recorded, or else when the full backup
+   *     was taken, ISO-8601 in UTC; empty for another tool's backup
    */
   record TestRestore(
       BackupView backup,
@@ -258,7 +287,10 @@ public interface Snapshots {
       String hash,
       boolean compared,
       long millis,
-      List<String> notes) {
+      List<String> notes,
+      String store,
+      String node,
+      String lastWriteTime) {
     public TestRestore {
       notes = List.copyOf(notes);
     }

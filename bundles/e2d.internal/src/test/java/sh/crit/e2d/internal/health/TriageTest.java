@@ -3,6 +3,7 @@ package sh.crit.e2d.internal.health;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -19,6 +20,7 @@ import sh.crit.e2d.internal.node.CompanionView;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.NodeStatusView.BackupHealth;
 import sh.crit.e2d.internal.node.NodeStatusView.Report;
+import sh.crit.e2d.internal.node.StoreStatus;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningSource;
 import sh.crit.e2d.internal.standby.StandbyView;
@@ -69,7 +71,26 @@ class TriageTest {
         warnings,
         words.contains("storeless") ? BackupHealth.NOT_CONFIGURED : backups(words),
         marked(words, "rpo=").stream().map(Long::valueOf).findFirst(),
-        marked(words, "n2:").stream().map(cause -> new Report("n2", cause)).toList());
+        marked(words, "n2:").stream().map(cause -> new Report("n2", cause)).toList(),
+        List.of());
+  }
+
+  private static NodeStatusView withStores(NodeStatus state, String facts) {
+    String[] parts = facts.split("/", -1);
+    List<StoreStatus> stores = new ArrayList<>();
+    for (int i = 1; i < parts.length; i++) {
+      NodeStatusView its = status(state, parts[i]);
+      stores.add(
+          new StoreStatus(
+              "s" + i,
+              its.lastSnapshot(),
+              its.backups(),
+              its.rpoSeconds(),
+              its.companion(),
+              its.codedWarnings(),
+              its.reports()));
+    }
+    return status(state, facts.replace('/', ' ')).withStores(stores);
   }
 
   private static BackupHealth backups(List<String> words) {
@@ -110,10 +131,12 @@ class TriageTest {
       Risk risk,
       Action action,
       String causes) {
-    Judgement found = Triage.judge(status(state, facts));
+    Judgement found = Triage.judge(withStores(state, facts));
     String problems =
         found.problems().stream()
-            .map(each -> (each.cause().code() + " " + String.join(",", each.nodes())).strip())
+            .map(each ->
+                (each.cause().code() + " " + String.join(",", each.nodes())).strip()
+                    + (each.store().isEmpty() ? "" : " in " + each.store()))
             .collect(Collectors.joining("; "));
     assertEquals(
         List.of(condition, writes, risk, action, causes),

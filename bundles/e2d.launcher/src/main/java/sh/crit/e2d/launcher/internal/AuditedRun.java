@@ -28,8 +28,8 @@ record AuditedRun(OfflineContext context) {
       case "shell", "report", "upgrade", "certs remember", "config set", "config unset" -> true;
       case "restore" -> !call.has("--bundle");
       case "history", "diff" -> !call.has("--file") && !call.has("--to-file");
-      case "snapshot drill" ->
-          (!call.has("--url") && !call.has("--key")) || ServiceVariables.isRerun(context);
+      // These record themselves once they know that the node does not run them.
+      case "snapshot verify", "snapshot drill", "snapshot check" -> true;
       case "snapshot export", "snapshot rescue" -> ServiceVariables.isRerun(context);
       default -> false;
     };

@@ -20,6 +20,7 @@ import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.SpaceView;
+import sh.crit.e2d.internal.node.StoreStatus;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
@@ -50,6 +51,13 @@ final class Metrics {
     metrics.gauge("e2d_backup_configured", "Whether backups are configured", snapshots);
     snapshots.ifPresent(backups -> backups(metrics, backups.state()));
     snapshots.ifPresent(backups -> RestoreMetrics.outlook(metrics, backups));
+    snapshots
+        .map(Snapshots::byName)
+        .ifPresent(both ->
+            both.forEach((name, store) -> {
+              backups(metrics.ofStore(name), store.state());
+              RestoreMetrics.restorable(metrics.ofStore(name), store);
+            }));
     sources.recentDeletions().stream()
         .max(Comparator.comparing(MassDeletionView::to))
         .ifPresent(last -> deletion(metrics, last));
@@ -94,6 +102,9 @@ final class Metrics {
     RestoreMetrics.progress(metrics, status.restores());
     status.standby().ifPresent(part -> standby(metrics, part));
     status.companion().ifPresent(part -> companion(metrics, part));
+    for (StoreStatus store : status.stores()) {
+      store.companion().ifPresent(part -> companion(metrics.ofStore(store.name()), part));
+    }
     core.space().ifPresent(space -> space(metrics, space));
     certificates(metrics, status.certificates());
     health(metrics, core.healthChecks());
@@ -115,6 +126,11 @@ final class Metrics {
         "e2d_data_at_risk",
         "Whether the data is less safe than the configuration intends",
         flag(judgement.risk().exceedsPlan()));
+    rpo(metrics, judgement);
+    judgement.stores().forEach((name, its) -> rpo(metrics.ofStore(name), its));
+  }
+
+  private static void rpo(MetricsText metrics, Judgement judgement) {
     judgement
         .rpoSeconds()
         .ifPresent(age ->

@@ -14,8 +14,23 @@ import java.util.Optional;
 
 /** Collects metrics. Used by one thread. */
 final class MetricsText {
-  private final Map<String, GaugeSnapshot.Builder> gauges = new LinkedHashMap<>();
+  private final Map<String, GaugeSnapshot.Builder> gauges;
   private final List<MetricSnapshot> others = new ArrayList<>();
+  private final Labels store;
+
+  MetricsText() {
+    this(new LinkedHashMap<>(), Labels.EMPTY);
+  }
+
+  private MetricsText(Map<String, GaugeSnapshot.Builder> gauges, Labels store) {
+    this.gauges = gauges;
+    this.store = store;
+  }
+
+  /** Returns a view that adds a gauge {@code e2d_X} as {@code e2d_store_X}, with a store's name. */
+  MetricsText ofStore(String name) {
+    return new MetricsText(gauges, Labels.of("store", name));
+  }
 
   void gauge(String name, String help, double value) {
     point(name, help, Labels.EMPTY, value);
@@ -46,10 +61,14 @@ final class MetricsText {
   }
 
   private void point(String name, String help, Labels labels, double value) {
+    String full = store.isEmpty() ? name : name.replaceFirst("e2d_", "e2d_store_");
     gauges
-        .computeIfAbsent(name, n -> GaugeSnapshot.builder().name(n).help(help))
+        .computeIfAbsent(full, n -> GaugeSnapshot.builder().name(n).help(help))
         .dataPoint(
-            GaugeSnapshot.GaugeDataPointSnapshot.builder().labels(labels).value(value).build());
+            GaugeSnapshot.GaugeDataPointSnapshot.builder()
+                .labels(labels.merge(store))
+                .value(value)
+                .build());
   }
 
   /** Adds an info metric whose labels are given as alternating names and values. */

@@ -37,9 +37,12 @@ final class RestoreMetrics {
   }
 
   static void outlook(MetricsText metrics, Snapshots snapshots) {
-    BackupOutlook outlook = snapshots.outlook(AGE, Duration.ZERO);
-    outlook.restorable().ifPresent(stored -> restorable(metrics, stored));
-    outlook.traffic().ifPresent(day -> traffic(metrics, day));
+    restorable(metrics, snapshots);
+    snapshots.outlook(AGE, Duration.ZERO).traffic().ifPresent(day -> traffic(metrics, day));
+  }
+
+  static void restorable(MetricsText metrics, Snapshots snapshots) {
+    snapshots.outlook(AGE, Duration.ZERO).restorable().ifPresent(its -> restorable(metrics, its));
   }
 
   private static void restorable(MetricsText metrics, BackupOutlook.Restorable stored) {

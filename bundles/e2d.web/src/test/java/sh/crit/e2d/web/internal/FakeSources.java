@@ -24,6 +24,7 @@ import sh.crit.e2d.internal.etcd.client.EtcdStatistics;
 import sh.crit.e2d.internal.etcd.client.EtcdUsers;
 import sh.crit.e2d.internal.gossip.Gossip;
 import sh.crit.e2d.internal.gossip.Questions;
+import sh.crit.e2d.internal.health.Cause;
 import sh.crit.e2d.internal.keyspace.KeyNames;
 import sh.crit.e2d.internal.keyspace.KeyUsage;
 import sh.crit.e2d.internal.keyspace.MassDeletionView;
@@ -37,6 +38,7 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.PlanView;
 import sh.crit.e2d.internal.node.SpaceView;
+import sh.crit.e2d.internal.node.StoreStatus;
 import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.operation.Operation;
 import sh.crit.e2d.internal.operation.OperationView;
@@ -107,7 +109,8 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
             2,
             "",
             Optional.empty(),
-            Duration.ZERO);
+            Duration.ZERO,
+            List.of());
   }
 
   @Override
@@ -262,12 +265,53 @@ public final class FakeSources implements Sources, NodeService, EtcdStatistics {
         WarningCode.MEMBER_UNREACHABLE.all(List.of("not answering: " + words)),
         NodeStatusView.BackupHealth.OK,
         Optional.of(7L),
-        reports);
+        reports,
+        stores);
   }
 
   @Override
   public List<RestoreView> restores() {
     return restores;
+  }
+
+  private volatile List<StoreStatus> stores = List.of();
+
+  /** Adds a second store, whose backups fail. */
+  void addFailingStore() {
+    FakeStore second = new FakeStore();
+    second.state =
+        new Snapshots.State(
+            "far://c?token=secret",
+            null,
+            "it is full",
+            "",
+            "",
+            "",
+            "",
+            1,
+            "",
+            Optional.of(Cause.BACKUP_FAILING),
+            Duration.ZERO,
+            List.of());
+    store.secondary = Optional.of(second);
+    stores =
+        List.of(
+            new StoreStatus(
+                "file:///b",
+                Optional.empty(),
+                NodeStatusView.BackupHealth.OK,
+                Optional.of(7L),
+                companion,
+                List.of(),
+                List.of()),
+            new StoreStatus(
+                "far://c",
+                Optional.empty(),
+                NodeStatusView.BackupHealth.FAILING,
+                Optional.of(70L),
+                companion,
+                List.of(),
+                List.of()));
   }
 
   /** Begins a restore, from a store of which all is known. */

@@ -24,8 +24,10 @@ public final class FakeStore implements Snapshots {
   public final AtomicInteger listed = new AtomicInteger();
   public volatile List<BackupView> stored = List.of();
   public volatile String failure = "";
+  volatile Optional<Snapshots> secondary = Optional.empty();
   public volatile State state =
-      new State("file:///b", null, "", "", "", "", "", 0, "", Optional.empty(), Duration.ZERO);
+      new State(
+          "file:///b", null, "", "", "", "", "", 0, "", Optional.empty(), Duration.ZERO, List.of());
 
   /** A verified backup of the cluster c1. */
   public static BackupView backup(
@@ -56,6 +58,11 @@ public final class FakeStore implements Snapshots {
   @Override
   public BackupOutlook outlook(Duration age, Duration patience) {
     return outlook;
+  }
+
+  @Override
+  public Optional<Snapshots> secondary() {
+    return secondary;
   }
 
   @Override

@@ -2,6 +2,7 @@ package sh.crit.e2d.web.internal;
 
 import static java.util.stream.Collectors.toCollection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayOutputStream;
@@ -46,6 +47,7 @@ class MetricsPageTest {
     sources.standby =
         Optional.of(
             new StandbyView(StandbyView.Role.STANDBY, "s3://east", 7, 2, 1.5, "", "", false));
+    sources.addFailingStore();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new Metrics(sources, "1.2.3").write(out);
     metrics = out.toString(StandardCharsets.UTF_8);
@@ -67,6 +69,18 @@ class MetricsPageTest {
     String page = Files.readString(DOCS.resolve("reference/metrics.md"));
     String table = page.substring(page.indexOf("\n| metric |"), page.indexOf("\n## Alerts"));
     assertEquals(shapes(SAMPLE.matcher(metrics).results()), shapes(TOLD.matcher(table).results()));
+  }
+
+  @Test
+  void eachStoreHasItsMetricsAndTheOthersConcernTheFirst() {
+    Stream.of(
+            "e2d_backup_rpo_seconds 7.0",
+            "e2d_backup_failing 0.0",
+            "e2d_store_backup_rpo_seconds{store=\"file:///b\"} 7.0",
+            "e2d_store_backup_rpo_seconds{store=\"far://c\"} 70.0",
+            "e2d_store_backup_failing{store=\"far://c\"} 1.0")
+        .forEach(line -> assertTrue(metrics.contains("\n" + line + "\n"), metrics));
+    assertFalse(metrics.contains("token=secret"), metrics);
   }
 
   @Test

@@ -234,8 +234,18 @@ class StatusPageTest {
             1,
             "",
             Optional.of(Cause.BACKUP_FAILING),
-            Duration.ZERO);
+            Duration.ZERO,
+            List.of());
     browser.awaitText("#restore-commands", "may hold later writes");
+  }
+
+  @Test
+  void eachStoreHasItsRpoAndItsSummary() {
+    sources.addFailingStore();
+
+    browser.awaitText("#assessment", "file:///b: 7 s; far://c: 70 s");
+    browser.awaitText("#secondary", "it is full");
+    assertFalse(browser.text("#backups").contains("it is full"));
   }
 
   @Test

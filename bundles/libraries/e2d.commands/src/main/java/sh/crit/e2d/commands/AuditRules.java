@@ -46,6 +46,7 @@ public final class AuditRules {
           "preflight",
           "snapshot list",
           "snapshot status",
+          "snapshot uses",
           "status",
           "usage",
           "version",

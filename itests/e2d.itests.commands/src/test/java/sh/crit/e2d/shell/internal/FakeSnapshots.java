@@ -11,7 +11,10 @@ import java.util.function.Consumer;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.api.service.DoctorView;
+import sh.crit.e2d.internal.health.Cause;
 import sh.crit.e2d.internal.node.CompanionView;
+import sh.crit.e2d.internal.notice.Notice;
+import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.snapshot.BackupOutlook;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.ExportView;
@@ -123,8 +126,37 @@ public final class FakeSnapshots implements Snapshots {
           0,
           "",
           Optional.empty(),
-          Duration.ZERO);
+          Duration.ZERO,
+          List.of());
   public volatile E2dException refusal;
+  public volatile Optional<Snapshots> secondary = Optional.empty();
+  public volatile long changesRevision;
+
+  /** Makes this the store at a URL, with a warning that its backups fail if there is a problem. */
+  public FakeSnapshots at(String url, String problem) {
+    Optional<String> failure = Optional.of(problem).filter(text -> !text.isEmpty());
+    List<Notice> warnings = WarningCode.BACKUP_FAILED.all(failure);
+    state =
+        new State(
+            url,
+            SEALED,
+            problem,
+            "",
+            "",
+            "",
+            "",
+            warnings.size(),
+            "",
+            failure.map(any -> Cause.BACKUP_FAILING),
+            Duration.ZERO,
+            warnings);
+    return this;
+  }
+
+  @Override
+  public Optional<Snapshots> secondary() {
+    return secondary;
+  }
 
   @Override
   public boolean isScheduled() {
@@ -167,7 +199,17 @@ public final class FakeSnapshots implements Snapshots {
   public TestRestore testRestore(String id, Consumer<String> progress) throws E2dException {
     called("drill " + id);
     work(progress);
-    return new TestRestore(SEALED, 4716, 12, "1f2e3d4c", true, 12_345, List.of());
+    return new TestRestore(
+        SEALED,
+        4716,
+        12,
+        "1f2e3d4c",
+        true,
+        12_345,
+        List.of(),
+        state.url(),
+        "n1",
+        "2026-01-02T03:04:55Z");
   }
 
   @Override
@@ -225,7 +267,7 @@ public final class FakeSnapshots implements Snapshots {
 
   @Override
   public long changesRevision() {
-    return 0;
+    return changesRevision;
   }
 
   @Override

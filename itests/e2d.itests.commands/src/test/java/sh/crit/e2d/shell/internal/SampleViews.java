@@ -100,6 +100,7 @@ public final class SampleViews {
         WarningCode.OTHER.all(List.of(warning)),
         NodeStatusView.BackupHealth.OK,
         Optional.empty(),
+        List.of(),
         List.of());
   }
 
@@ -134,6 +135,7 @@ public final class SampleViews {
         List.of(),
         NodeStatusView.BackupHealth.PENDING,
         Optional.empty(),
+        List.of(),
         List.of());
   }
 
@@ -235,7 +237,16 @@ public final class SampleViews {
 
   public static Snapshots.TestRestore testRestored() {
     return new Snapshots.TestRestore(
-        FakeSnapshots.SEALED, 4716, 12, "1f2e3d4c", true, 12_345, List.of());
+        FakeSnapshots.SEALED,
+        4716,
+        12,
+        "1f2e3d4c",
+        true,
+        12_345,
+        List.of(),
+        "s3://bucket/etcd",
+        "alpha",
+        "2026-01-02T03:04:55Z");
   }
 
   public static HealthChecksView health(boolean healthy) {

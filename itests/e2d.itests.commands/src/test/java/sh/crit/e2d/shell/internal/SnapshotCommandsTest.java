@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -254,6 +255,74 @@ class SnapshotCommandsTest {
     assertTrue(grep.startsWith("000000000000126c-5f3a  "), grep);
   }
 
+  private FakeSnapshots addSecond(String url, String problem) {
+    FakeSnapshots second = new FakeSnapshots().at(url, problem);
+    snapshots.secondary = Optional.of(second);
+    return second;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"list,list", "verify 7,verify 7", "drill,'drill '", "prune --dry-run,prune true"})
+  void theUrlSelectsAStore(String typed, String call) throws IOException {
+    FakeSnapshots second = addSecond("s3://far/etcd?profile=far", "");
+
+    for (String url : List.of("secondary", "s3://far/etcd", "s3://far/etcd?profile=far")) {
+      Client.Reply reply = command(words("snapshot " + typed + " --url " + url));
+      assertEquals(0, reply.exitCode(), reply.err());
+      assertEquals(reply, line("snapshot " + typed + " --url '" + url + "'"));
+      assertEquals(0, command("snapshot", "uses", "--", url).exitCode());
+    }
+    command(words("snapshot " + typed + " --url s3://bucket/etcd"));
+
+    assertEquals(Collections.nCopies(6, call), second.calls);
+    assertEquals(List.of(call), snapshots.calls);
+  }
+
+  @Test
+  void anotherUrlIsRefusedWithTheConfiguredOnes() throws IOException {
+    assertEquals(2, command(words("snapshot list --url secondary")).exitCode());
+    FakeSnapshots second = addSecond("s3://far/etcd", "");
+
+    Client.Reply reply = command(words("snapshot prune --url s3://far/etcd?profile=other"));
+
+    assertEquals(2, reply.exitCode());
+    assertTrue(reply.err().contains("which has s3://bucket/etcd and s3://far/etcd;"), reply.err());
+    assertEquals(1, command("snapshot", "uses", "--", "s3://far/other").exitCode());
+    assertEquals(List.of(List.of(), List.of()), List.of(snapshots.calls, second.calls));
+  }
+
+  @Test
+  void storesThatDifferOnlyInTheQueryAreNotConfused() throws IOException {
+    FakeSnapshots second = addSecond("s3://bucket/etcd?profile=far", "");
+    command(words("snapshot prune --url s3://bucket/etcd"));
+    snapshots.at("s3://bucket/etcd?profile=near", "");
+
+    assertEquals(2, command(words("snapshot prune --url s3://bucket/etcd")).exitCode());
+    assertEquals(
+        List.of(List.of("prune false"), List.of()), List.of(snapshots.calls, second.calls));
+    assertEquals(
+        List.of("s3://bucket/etcd", "s3://bucket/etcd (secondary)"),
+        List.copyOf(snapshots.byName().keySet()));
+  }
+
+  @Test
+  void withoutAUrlTheSecondStoreIsNotOverlooked() throws IOException {
+    addSecond("s3://far/etcd", "it is full");
+
+    Client.Reply both = command("snapshot", "status");
+
+    assertEquals(1, both.exitCode());
+    assertTrue(
+        both.out()
+            .matches("(?s)stored at +s3://bucket/etcd\n.*it is full\nstored at +s3://far/etcd\n.*"),
+        both.out());
+    assertEquals(0, command(words("snapshot status --url s3://bucket/etcd")).exitCode());
+    assertEquals(1, command(words("snapshot status --url secondary")).exitCode());
+    assertEquals(
+        "there is a second store, s3://far/etcd; list it with --url secondary\n",
+        command("snapshot", "list").err());
+  }
+
   @Test
   void problemIsAFailure() throws IOException {
     assertEquals(0, command("snapshot", "status").exitCode());
@@ -269,7 +338,8 @@ class SnapshotCommandsTest {
             0,
             "",
             Optional.empty(),
-            Duration.ZERO);
+            Duration.ZERO,
+            List.of());
     for (Client.Reply reply : List.of(command("snapshot", "status"), line("snapshot status"))) {
       assertEquals(1, reply.exitCode());
       assertTrue(reply.out().startsWith("problem        access is denied\n"), reply.out());
@@ -342,6 +412,7 @@ class SnapshotCommandsTest {
 
         deletes the backups that retention does not keep
 
+          --url URL                  the URL of one of this node's stores, or secondary
           --dry-run                  only shows what would be done
           -o, --output text|json     output format; json has stable field names
           -h, --help                 shows the help of a command

@@ -36,6 +36,7 @@ import sh.crit.e2d.internal.node.CompanionView;
 import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.NodeStatusView.BackupHealth;
+import sh.crit.e2d.internal.node.StoreStatus;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.notice.WarningCode;
 import sh.crit.e2d.internal.standby.StandbyView;
@@ -55,12 +56,12 @@ class AllViewsTest {
   void allViewsAgreeAndNoneIsHealthyBesideARisk() throws IOException {
     Set<Risk> risks = EnumSet.noneOf(Risk.class);
     Set<Writes> writes = EnumSet.of(Writes.READ_FAILED);
-    for (int i = 0; i < 4000; i++) {
-      NodeStatusView status = draw();
+    for (int i = 0; i < 4400; i++) {
+      NodeStatusView status = i < 4000 ? draw() : withTwoStores(draw());
       Judgement judgement = Triage.judge(status);
       risks.add(judgement.risk());
       writes.add(judgement.writes());
-      String text = StatusText.of(status, () -> "", any -> false, TextLayout.PLAIN);
+      String text = StatusText.of(status, store -> "", any -> false, TextLayout.PLAIN);
       Assessment json = assessment(status);
       Alert page = PageViews.headline(status);
       List<String> metrics = metrics(judgement);
@@ -81,14 +82,31 @@ class AllViewsTest {
 
       boolean doubted = json.data().matches(".*(at risk|unknown|fewer|lacks|lost|failing).*");
       assertFalse(fine && (doubted || metrics.contains("e2d_data_at_risk 1.0")), facts);
-      boolean complete = json.rpo().contains("all writes are backed up");
-      assertEquals(complete, Json.of(status).contains("\"rpoSeconds\": 0,"), facts);
+      Judgement first = judgement.stores().getOrDefault("a", judgement);
+      boolean complete = first.assessment().rpo().contains("all writes are backed up");
+      assertEquals(complete, Json.of(status).contains("\n  \"rpoSeconds\": 0,"), facts);
       assertEquals(complete, metrics.contains("e2d_backup_rpo_seconds 0.0"), facts);
+      NodeStatusView its = status.only("a");
       assertFalse(
-          complete && (status.backups() != BackupHealth.OK || status.has("backup-failed")), facts);
+          complete && (its.backups() != BackupHealth.OK || its.has("backup-failed")), facts);
     }
     assertEquals(EnumSet.allOf(Risk.class), risks);
     assertEquals(EnumSet.allOf(Writes.class), writes);
+  }
+
+  private NodeStatusView withTwoStores(NodeStatusView status) {
+    return status.withStores(List.of(store("a", status, status), store("b", draw(), status)));
+  }
+
+  private static StoreStatus store(String name, NodeStatusView like, NodeStatusView node) {
+    return new StoreStatus(
+        name,
+        like.lastSnapshot(),
+        like.backups() == BackupHealth.NOT_CONFIGURED ? BackupHealth.OK : like.backups(),
+        like.rpoSeconds(),
+        node.companion(),
+        like.codedWarnings().stream().filter(Cause::concernsStore).toList(),
+        like.reports().stream().filter(each -> Cause.concernsStore(each.cause())).toList());
   }
 
   private static Assessment assessment(NodeStatusView status) {
@@ -159,7 +177,8 @@ class AllViewsTest {
         few(Cause.REPORTED).stream()
             .filter(any -> rarely())
             .map(cause -> new NodeStatusView.Report("n1", cause.code()))
-            .toList());
+            .toList(),
+        List.of());
   }
 
   private static StandbyView refusing() {

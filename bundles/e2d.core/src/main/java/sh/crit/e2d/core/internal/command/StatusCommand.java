@@ -55,10 +55,15 @@ public final class StatusCommand implements Command {
   /**
    * Returns the time of the last change that was backed up. Waits only briefly for the backup
    * store, so that an unresponsive store hardly delays the command.
+   *
+   * @param store the name of one of two stores; empty if there is only one
    */
-  private String storedUntil() {
+  private String storedUntil(String store) {
     return snapshots
-        .flatMap(each -> each.outlook(Duration.ofSeconds(10), Duration.ofMillis(500)).restorable())
+        .map(first -> first.byName().getOrDefault(store, first))
+        .flatMap(each ->
+            each.outlook(Duration.ofSeconds(10), Duration.ofMillis(store.isEmpty() ? 500 : 250))
+                .restorable())
         .map(BackupOutlook.Restorable::toTime)
         .orElse("");
   }

@@ -1,16 +1,20 @@
 package sh.crit.e2d.core.internal.command;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.health.Cause;
 import sh.crit.e2d.internal.health.ClusterCondition;
 import sh.crit.e2d.internal.health.Judgement;
 import sh.crit.e2d.internal.health.Problem;
@@ -18,6 +22,7 @@ import sh.crit.e2d.internal.health.Triage;
 import sh.crit.e2d.internal.node.Assessment;
 import sh.crit.e2d.internal.node.CompanionView;
 import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.node.NodeStatusView.Report;
 import sh.crit.e2d.internal.node.NodeStatusView.SnapshotView;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.snapshot.RestoreView;
@@ -38,11 +43,13 @@ public final class StatusText {
   /**
    * Formats the whole status, including the time of the last backed-up change if it is known.
    *
+   * @param storedUntil returns that time for the name of a store, which is empty if there is only
+   *     one
    * @param bundled tests whether e2d ships with a given minor version of etcd, such as 3.6
    */
   public static String of(
       NodeStatusView view,
-      Supplier<String> storedUntil,
+      UnaryOperator<String> storedUntil,
       Predicate<String> bundled,
       TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
@@ -61,24 +68,49 @@ public final class StatusText {
 
     page.list("waiting for", TextStyle.WARN, lines(view.codedWaits()));
     page.list("warnings", TextStyle.WARN, lines(view.codedWarnings()));
-    page.list(
-        "other nodes",
-        TextStyle.WARN,
-        view.reports().stream()
-            .filter(each -> !each.node().equals(view.node()))
-            .map(each -> each.node() + " reports " + each.cause() + "; see e2d status there")
-            .sorted()
-            .toList());
+    page.list("other nodes", TextStyle.WARN, otherNodes(view));
     page.field("cluster", cluster(view));
     view.standby().ifPresent(part -> page.field("role", part.summary()));
     view.companion()
         .ifPresentOrElse(part -> companion(page, view, part), () -> own(page, view, bundled));
     page.field("certificates", certificates(view, screen));
-    stored(page, view, judgement, storedUntil, screen);
+    if (view.stores().isEmpty()) {
+      stored(page, view, judgement, () -> storedUntil.apply(""), screen);
+    }
+    judgement
+        .stores()
+        .forEach((name, its) -> {
+          page.gap().field("store", TextStyle.STRONG, name);
+          view.only(name).companion().ifPresent(part -> recorder(page, part));
+          stored(page, view.only(name), its, () -> storedUntil.apply(name), screen);
+          page.field("RPO", its.assessment().rpo());
+        });
     if (!view.members().isEmpty()) {
       page.gap().table(MembersCommand.table(view.members()));
     }
     return page.text();
+  }
+
+  private static List<String> otherNodes(NodeStatusView view) {
+    Map<String, List<Report>> byPlace = new HashMap<>();
+    byPlace.put(
+        "",
+        view.reports().stream()
+            .filter(each -> view.stores().isEmpty() || !Cause.concernsStore(each.cause()))
+            .toList());
+    view.stores().forEach(store -> byPlace.put(" in " + store.name(), store.reports()));
+    return byPlace.entrySet().stream()
+        .flatMap(place ->
+            place.getValue().stream()
+                .filter(each -> !each.node().equals(view.node()))
+                .map(each ->
+                    each.node()
+                        + " reports "
+                        + each.cause()
+                        + place.getKey()
+                        + "; see e2d status there"))
+        .sorted()
+        .toList();
   }
 
   /** Prints the first lines of both {@code e2d status} and {@code e2d health}. */
@@ -136,6 +168,12 @@ public final class StatusText {
   private static void companion(TextBuilder page, NodeStatusView view, CompanionView part) {
     page.field(
         "etcd", view.clientUrl().isEmpty() ? "" : view.etcdVersion() + " at " + view.clientUrl());
+    if (view.stores().isEmpty()) {
+      recorder(page, part);
+    }
+  }
+
+  private static void recorder(TextBuilder page, CompanionView part) {
     page.field(
         "recorder",
         part.records() ? "this node" : part.standsBy() ? part.recorder() : "none known");

@@ -177,6 +177,7 @@ public final class CompanionService implements NodeService {
             warnings,
             NodeStatusView.BackupHealth.PENDING,
             Optional.empty(),
+            List.of(),
             List.of()));
   }
 
@@ -243,7 +244,7 @@ public final class CompanionService implements NodeService {
     checks.add(HealthReport.loops());
     checks.add(HealthReport.healthProblems(status));
     HealthReport.certificates(status.certificates()).ifPresent(checks::add);
-    backups.health(status).ifPresent(checks::add);
+    checks.addAll(backups.health(status));
     return new HealthChecksView(
         checks.stream().allMatch(HealthChecksView.Check::passed),
         checks,

@@ -1,55 +1,43 @@
 package sh.crit.e2d.core.internal.service;
 
-import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.service.MemberView;
 import sh.crit.e2d.core.internal.service.SharedFacts.OfNode;
 import sh.crit.e2d.core.internal.service.SharedFacts.Received;
 import sh.crit.e2d.internal.cluster.ClusterReading;
-import sh.crit.e2d.internal.cluster.HexId;
-import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.health.Cause;
 import sh.crit.e2d.internal.node.HealthChecksView;
 import sh.crit.e2d.internal.node.NodeStatusView;
-import sh.crit.e2d.internal.node.NodeStatusView.BackupHealth;
-import sh.crit.e2d.internal.node.NodeStatusView.Report;
+import sh.crit.e2d.internal.node.StoreStatus;
 import sh.crit.e2d.internal.notice.Notice;
-import sh.crit.e2d.internal.notice.WarningCode;
-import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
-/**
- * Combines what this node and the others know of the backups, for status and health. Thread-safe.
- */
+/** Reports the backups in each store, for status and health. Thread-safe. */
 public final class BackupReport {
-  /** The warning of a follower. It is not passed on to other nodes. */
-  private static final Notice LEADER_FAILS =
-      WarningCode.BACKUP_FAILED.of(
-          "the leader's node reports that backups are failing; run e2d status there");
-
-  /**
-   * How long a node that has started waits for its backup service, and for a close bound of the
-   * RPO.
-   */
-  private static final Duration SETTLING = Duration.ofMinutes(1);
-
   private final BooleanSupplier configured;
   private final Supplier<Optional<Snapshots>> snapshots;
-  private final LongSupplier nanos;
-  private final InstantSource clock;
-  private volatile Map<String, Received> peers = Map.of();
-  private volatile boolean leaderFails;
-  private RpoTracker tracker = new RpoTracker();
-  private String cluster = "";
-  private long servedNanos;
+  private final Supplier<StoreReport> newSecond;
+  private final StoreReport first;
+
+  /** The report of the second store, by its name. It outlasts a restart of the backup service. */
+  private final Map<String, StoreReport> second = new ConcurrentHashMap<>();
+
+  /** One of two stores. */
+  private record Named(String name, Snapshots service, StoreReport report) {
+    List<Notice> warnings() {
+      return Notice.concat(service.state().codedWarnings(), report.notices());
+    }
+  }
 
   /**
    * @param snapshots the backup service; empty while no OSGi bundle provides it
@@ -59,11 +47,35 @@ public final class BackupReport {
       Supplier<Optional<Snapshots>> snapshots,
       LongSupplier nanos,
       InstantSource clock) {
-    this.clock = clock;
     this.configured = configured;
     this.snapshots = snapshots;
-    this.nanos = nanos;
-    this.servedNanos = nanos.getAsLong();
+    this.first = new StoreReport(configured, snapshots, nanos, clock);
+    this.newSecond =
+        () ->
+            new StoreReport(
+                configured, () -> snapshots.get().flatMap(Snapshots::secondary), nanos, clock);
+  }
+
+  /** Returns both stores; empty unless there are two. */
+  private List<Named> both() {
+    List<Named> both = new ArrayList<>();
+    snapshots
+        .get()
+        .filter(any -> configured.getAsBoolean())
+        .map(Snapshots::byName)
+        .ifPresent(all -> {
+          second.keySet().retainAll(all.keySet());
+          all.forEach((name, service) -> {
+            StoreReport report =
+                both.isEmpty() ? first : second.computeIfAbsent(name, any -> newSecond.get());
+            both.add(new Named(name, service, report));
+          });
+        });
+    return both;
+  }
+
+  private Optional<StoreReport> second() {
+    return both().stream().skip(1).map(Named::report).findFirst();
   }
 
   /**
@@ -71,216 +83,109 @@ public final class BackupReport {
    *
    * @param members their answers from that time; if there are none, the reading is from that time
    */
-  public synchronized void saw(ClusterReading reading, List<MemberView> members, long atNanos) {
-    String clusterId = HexId.format(reading.clusterId());
-    if (!clusterId.equals(cluster)) {
-      cluster = clusterId;
-      tracker = new RpoTracker();
-    }
-    long revision =
-        members.stream().mapToLong(MemberView::revision).max().orElse(reading.revision());
-    if (revision >= reading.revision()) {
-      tracker.saw(revision, atNanos);
-    }
+  public void saw(ClusterReading reading, List<MemberView> members, long atNanos) {
+    first.saw(reading, members, atNanos);
+    second().ifPresent(report -> report.saw(reading, members, atNanos));
   }
 
   /**
    * Takes the other nodes' facts, and makes this node look for the backups that are new to them.
    */
   void heard(Map<String, Received> facts, String leader) {
-    List<String> known = peers.values().stream().map(its -> its.facts().backup()).toList();
-    peers = facts;
-    leaderFails = facts.containsKey(leader) && fails(facts.get(leader).facts().causes());
-    facts.values().stream()
-        .map(its -> its.facts().backup())
-        .filter(id -> !id.isEmpty() && !known.contains(id))
-        .forEach(id -> snapshots.get().ifPresent(service -> service.noteBackup(id)));
-  }
-
-  private static boolean fails(List<String> causes) {
-    return Cause.REPORTED.stream()
-        .filter(Cause::failsBackups)
-        .map(Cause::code)
-        .anyMatch(causes::contains);
+    first.heard(facts, leader);
+    Map<String, Received> ofSecond = new HashMap<>();
+    facts.forEach((node, its) -> {
+      if (its.facts().secondary() != null) {
+        ofSecond.put(node, new Received(its.facts().secondary(), its.askedNanos()));
+      }
+    });
+    second().ifPresent(report -> report.heard(ofSecond, leader));
   }
 
   List<Notice> notices() {
-    return leaderFails ? List.of(LEADER_FAILS) : List.of();
+    List<Named> both = both();
+    return both.isEmpty()
+        ? first.notices()
+        : both.stream()
+            .flatMap(store -> store.report().notices().stream().map(each -> named(store, each)))
+            .toList();
   }
 
+  private static Notice named(Named store, Notice warning) {
+    return new Notice(warning.code(), store.name() + ": " + warning.message());
+  }
+
+  /** Returns the newest backup in the first store. */
   public Optional<NodeStatusView.SnapshotView> newest() {
-    return state()
-        .map(Snapshots.State::newest)
-        .map(b ->
-            new NodeStatusView.SnapshotView(
-                b.revision(), b.time(), !b.verified().isEmpty(), changesAfter(b)));
-  }
-
-  private Optional<Snapshots.State> state() {
-    return snapshots.get().map(Snapshots::state);
-  }
-
-  private long changesAfter(BackupView backup) {
-    long own = snapshots.get().map(Snapshots::changesRevision).orElse(0L);
-    long reached =
-        peers.values().stream()
-            .map(Received::facts)
-            .filter(its -> its.backup().equals(backup.id()))
-            .mapToLong(OfNode::revision)
-            .reduce(own, Math::max);
-    return reached > backup.revision() ? reached : 0;
+    return first.newest();
   }
 
   /** Returns what this node knows by itself, for the other nodes. */
   OfNode ownFacts(NodeStatusView status) {
-    Optional<Snapshots.State> state = state();
-    Optional<BackupView> newest =
-        state
-            .map(Snapshots.State::newest)
-            .filter(b -> status.clusterId().isEmpty() || b.clusterId().equals(status.clusterId()));
-    List<Notice> warnings =
-        status.codedWarnings().stream().filter(each -> !each.equals(LEADER_FAILS)).toList();
-    List<Cause> causes = new ArrayList<>(state.flatMap(Snapshots.State::cause).stream().toList());
-    for (Cause cause : Cause.REPORTED) {
-      boolean found =
-          switch (cause) {
-            case REFUSED -> status.state() == NodeStatus.REFUSED;
-            case BACKUP_UNUSABLE -> newest.filter(b -> !b.problem().isEmpty()).isPresent();
-            case BACKUP_FAILING -> isServiceGone(state.isPresent());
-            default -> false;
-          };
-      if (!causes.contains(cause) && (found || warnings.stream().anyMatch(cause::isShownBy))) {
-        causes.add(cause);
-      }
-    }
-    newest = newest.filter(any -> causes.stream().noneMatch(Cause::discreditsBackups));
-    long changes = snapshots.get().map(Snapshots::changesRevision).orElse(0L);
-    long reach = newest.map(b -> Math.max(b.revision(), changes)).orElse(0L);
-    if (state.filter(its -> isLate(its, status, reach)).isPresent()) {
-      causes.add(Cause.BACKUP_LATE);
-    }
-    Optional<Map.Entry<Long, Long>> covered = lastCovered(status.clusterId(), reach);
-    return new OfNode(
-        causes.stream().map(Cause::code).toList(),
-        status.clusterId(),
-        newest.map(BackupView::id).orElse(""),
-        reach,
-        covered.map(Map.Entry::getKey).orElse(0L),
-        covered
-            .map(last -> Math.ceilDiv(nanos.getAsLong() - last.getValue(), 1_000_000))
-            .orElse(0L));
+    List<Named> both = both();
+    return both.stream()
+        .map(store -> store.report().ownFacts(only(store, both, status)))
+        .reduce(OfNode::with)
+        .orElseGet(() -> first.ownFacts(status));
   }
 
-  /** The service is briefly missing during a start, and after a change of the configuration. */
-  private synchronized boolean isServiceGone(boolean present) {
-    long now = nanos.getAsLong();
-    servedNanos = present || !configured.getAsBoolean() ? now : servedNanos;
-    return now - servedNanos > SETTLING.toNanos();
-  }
-
-  /** Only the node that takes the backups knows their current reach. */
-  private synchronized boolean isLate(Snapshots.State state, NodeStatusView status, long reach) {
-    boolean inCharge =
-        status
-            .companion()
-            .map(part -> !part.standsBy())
-            .orElse(status.leader().equals(status.node()));
-    return !state.changesOverdue().isEmpty()
-        || (inCharge
-            && state.promise().isPositive()
-            && tracker.waited(reach, nanos.getAsLong()).compareTo(state.promise()) > 0);
-  }
-
-  private synchronized Optional<Map.Entry<Long, Long>> lastCovered(String clusterId, long reach) {
-    return tracker.lastCovered(reach).filter(any -> clusterId.equals(cluster));
+  /**
+   * Narrows a status to one store. A warning about backups that neither store has counts for both.
+   */
+  private static NodeStatusView only(Named store, List<Named> both, NodeStatusView status) {
+    List<String> claimed =
+        both.stream().flatMap(each -> each.warnings().stream()).map(Notice::code).toList();
+    Stream<Notice> unclaimed =
+        status.codedWarnings().stream().filter(each -> !claimed.contains(each.code()));
+    return status.only(
+        new StoreStatus(
+            store.name(),
+            store.report().newest(),
+            status.backups(),
+            Optional.empty(),
+            status.companion().map(any -> store.service().recorder()),
+            Stream.concat(store.warnings().stream(), unclaimed)
+                .filter(Cause::concernsStore)
+                .toList(),
+            List.of()));
   }
 
   /** Adds the state of the backups, the RPO and the nodes' problems to a status. */
   public NodeStatusView addTo(NodeStatusView status) {
-    long now = nanos.getAsLong();
-    OfNode own = ownFacts(status);
-    List<Report> reports = new ArrayList<>();
-    own.causes().forEach(cause -> reports.add(new Report(status.node(), cause)));
-    List<Received> all = new ArrayList<>(List.of(new Received(own, now)));
-    peers.forEach((node, its) -> {
-      Cause.REPORTED.stream()
-          .map(Cause::code)
-          .filter(its.facts().causes()::contains)
-          .forEach(cause -> reports.add(new Report(node, cause)));
-      if (its.facts().clusterId().equals(status.clusterId())) {
-        all.add(its);
-      }
-    });
+    List<Named> both = both();
+    if (both.isEmpty()) {
+      return first.addTo(status);
+    }
+    List<NodeStatusView> alone =
+        both.stream().map(store -> store.report().addTo(only(store, both, status))).toList();
+    NodeStatusView main = alone.getFirst();
+    return status
+        .with(main.backups(), main.rpoSeconds(), main.reports())
+        .withStores(List.of(part(both.getFirst(), main), part(both.getLast(), alone.getLast())));
+  }
+
+  private static StoreStatus part(Named store, NodeStatusView alone) {
+    return new StoreStatus(
+        store.name(),
+        alone.lastSnapshot(),
+        alone.backups(),
+        alone.rpoSeconds(),
+        alone.companion(),
+        alone.codedWarnings().stream().filter(Cause::concernsStore).toList(),
+        alone.reports().stream().filter(each -> Cause.concernsStore(each.cause())).toList());
+  }
+
+  /** Returns the health check of each configured store. */
+  public List<HealthChecksView.Check> health(NodeStatusView status) {
     if (!configured.getAsBoolean()) {
-      return status.with(BackupHealth.NOT_CONFIGURED, Optional.empty(), reports);
+      return List.of();
     }
-    boolean exists = all.stream().anyMatch(its -> !its.facts().backup().isEmpty());
-    BackupHealth working = exists ? BackupHealth.OK : BackupHealth.PENDING;
-    return status.with(
-        leaderFails || fails(own.causes()) ? BackupHealth.FAILING : working,
-        rpo(status.clusterId(), all, now)
-            .filter(any -> exists)
-            .map(age -> Math.ceilDiv(age.toMillis(), 1000)),
-        reports);
-  }
-
-  private Optional<Duration> rpo(String clusterId, List<Received> all, long now) {
-    Optional<Instant> current =
-        state()
-            .map(Snapshots.State::currentTime)
-            .filter(time -> !time.isEmpty())
-            .map(Instant::parse);
-    synchronized (this) {
-      if (!clusterId.equals(cluster)) {
-        return Optional.empty();
-      }
-      long reach = all.stream().mapToLong(its -> its.facts().revision()).max().orElse(0);
-      all.stream()
-          .skip(1)
-          .filter(its -> its.facts().covered() > 0)
-          .forEach(its ->
-              tracker.heard(
-                  its.facts().covered(),
-                  its.askedNanos() - its.facts().coveredMillis() * 1_000_000));
-      return tracker
-          .rpo(reach, now)
-          .or(() ->
-              current
-                  .filter(any -> tracker.waited(reach, now).compareTo(SETTLING) > 0)
-                  .map(time -> Duration.between(time, clock.instant()))
-                  .filter(Duration::isPositive));
+    List<HealthChecksView.Check> checks = new ArrayList<>();
+    for (Named store : both()) {
+      String check = checks.isEmpty() ? "backup" : "secondary-backup";
+      checks.add(
+          store.report().health(check, store.name() + ": ", status.only(store.name()).backups()));
     }
-  }
-
-  /** Returns the result of the backup health check; empty if backups are not configured. */
-  public Optional<HealthChecksView.Check> health(NodeStatusView status) {
-    if (!configured.getAsBoolean()) {
-      return Optional.empty();
-    }
-    Optional<Snapshots.State> state = state();
-    // The recorder may still say that it waits for a first backup that already exists.
-    boolean fine = status.backups() == BackupHealth.OK;
-    String problem =
-        state
-            .map(its -> fine ? "" : its.problem())
-            .orElse("snapshot.file is configured, but no active bundle takes backups");
-    if (problem.isEmpty() && status.backups() == BackupHealth.FAILING) {
-      problem =
-          leaderFails ? LEADER_FAILS.message() : "the backups cannot be relied on; see e2d status";
-    }
-    boolean passed = problem.isEmpty();
-    return Optional.of(
-        new HealthChecksView.Check(
-            "backup", passed, passed ? describe(state.map(Snapshots.State::newest)) : problem));
-  }
-
-  private String describe(Optional<BackupView> backup) {
-    return backup
-        .map(b ->
-            "last full backup at "
-                + b.time()
-                + (b.verified().isEmpty() ? ", not verified" : "")
-                + (changesAfter(b) > 0 ? ", with incremental backups since" : ""))
-        .orElse("this node knows no backup yet");
+    return checks.isEmpty() ? List.of(first.health("backup", "", status.backups())) : checks;
   }
 }

@@ -81,7 +81,7 @@ public final class HealthReport {
     checks.add(healthProblems(status));
     certificates(status.certificates().stream().filter(each -> !each.isForClient()).toList())
         .ifPresent(checks::add);
-    backups.health(status).ifPresent(checks::add);
+    checks.addAll(backups.health(status));
     String impairment =
         status
             .ownHealthProblem()

@@ -35,6 +35,7 @@ public final class SharedFacts {
    * @param covered the last revision within that reach that the node has seen as current; 0 for
    *     none
    * @param coveredMillis how long ago it was current
+   * @param secondary the same facts about its second store; null without one
    */
   record OfNode(
       List<String> causes,
@@ -42,11 +43,16 @@ public final class SharedFacts {
       String backup,
       long revision,
       long covered,
-      long coveredMillis) {
+      long coveredMillis,
+      OfNode secondary) {
     OfNode {
       causes = causes == null ? List.of() : causes.stream().filter(Objects::nonNull).toList();
       clusterId = Objects.requireNonNullElse(clusterId, "");
       backup = Objects.requireNonNullElse(backup, "");
+    }
+
+    OfNode with(OfNode second) {
+      return new OfNode(causes, clusterId, backup, revision, covered, coveredMillis, second);
     }
 
     String json() {

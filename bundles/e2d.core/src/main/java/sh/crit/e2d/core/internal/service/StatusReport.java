@@ -118,6 +118,7 @@ final class StatusReport {
         warnings,
         NodeStatusView.BackupHealth.PENDING,
         Optional.empty(),
+        List.of(),
         List.of());
   }
 
@@ -178,6 +179,7 @@ final class StatusReport {
         warnings,
         NodeStatusView.BackupHealth.PENDING,
         Optional.empty(),
+        List.of(),
         List.of());
   }
 

@@ -68,6 +68,7 @@ class KnownNodesTest {
         List.of(),
         NodeStatusView.BackupHealth.PENDING,
         Optional.empty(),
+        List.of(),
         List.of());
   }
 

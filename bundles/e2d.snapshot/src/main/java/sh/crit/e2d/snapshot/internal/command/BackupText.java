@@ -38,6 +38,7 @@ public final class BackupText {
    * @param reach how far the incremental backups after the newest backup extend; empty if there are
    *     none
    * @param controlPlane a status line about the saved Kubernetes control plane files; may be empty
+   * @param secondary the same for the second store, if both are shown
    */
   public record State(
       String url,
@@ -47,8 +48,13 @@ public final class BackupText {
       String reach,
       Optional<BackupOutlook.Restorable> restorable,
       Optional<BackupOutlook.Traffic> traffic,
-      String controlPlane) {
-    public static State of(Snapshots.State state, BackupOutlook outlook, String controlPlane) {
+      String controlPlane,
+      Optional<State> secondary) {
+    public static State of(
+        Snapshots.State state,
+        BackupOutlook outlook,
+        String controlPlane,
+        Optional<State> secondary) {
       return new State(
           state.url(),
           Optional.ofNullable(state.newest()),
@@ -57,7 +63,12 @@ public final class BackupText {
           state.reach(),
           outlook.restorable(),
           outlook.traffic(),
-          controlPlane);
+          controlPlane,
+          secondary);
+    }
+
+    boolean isFine() {
+      return problem.isEmpty() && secondary.map(State::isFine).orElse(true);
     }
   }
 
@@ -120,7 +131,7 @@ public final class BackupText {
     } else {
       page.field("backup", TextStyle.WARN, "none known to this node");
     }
-    return page.text();
+    return page.text() + state.secondary().map(its -> "\n\n" + state(its, screen)).orElse("");
   }
 
   private static void addRestorable(
@@ -170,6 +181,9 @@ public final class BackupText {
   public static String testRestored(Snapshots.TestRestore testRestored, TextLayout screen) {
     TextBuilder page = new TextBuilder(screen);
     page.line(TextStyle.GOOD, "restore test passed in " + HumanText.millis(testRestored.millis()));
+    page.field("store", testRestored.store());
+    page.field("node", testRestored.node());
+    page.time("last write", testRestored.lastWriteTime());
     page.field("revision", Long.toString(testRestored.revision()));
     page.field("keys", Long.toString(testRestored.keys()));
     page.field("hash", testRestored.hash());

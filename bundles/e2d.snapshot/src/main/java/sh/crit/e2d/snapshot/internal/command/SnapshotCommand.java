@@ -38,12 +38,14 @@ import sh.crit.e2d.spi.command.TextLayout;
     name = "snapshot list",
     summary = "lists the full backups, newest first; -o json has all details",
     section = Section.BACKUPS,
+    flags = SnapshotCommand.URL,
     timeout = Wait.THREE_MINUTES,
     unavailable = SnapshotCommand.NONE)
 @CommandSpec(
     name = "snapshot status",
     summary = "shows the latest backup, the recovery window and the expected restore time",
     section = Section.BACKUPS,
+    flags = SnapshotCommand.OWN_URL,
     timeout = Wait.THREE_MINUTES,
     unavailable = SnapshotCommand.NONE)
 @CommandSpec(
@@ -51,6 +53,7 @@ import sh.crit.e2d.spi.command.TextLayout;
     summary = "reads a backup back (default: the latest) and verifies its integrity",
     section = Section.BACKUPS,
     arguments = "[BACKUP]",
+    flags = SnapshotCommand.URL,
     timeout = Wait.UNLIMITED,
     unavailable = SnapshotCommand.NONE)
 @CommandSpec(
@@ -58,6 +61,7 @@ import sh.crit.e2d.spi.command.TextLayout;
     summary = "runs a restore test of a backup (default: the latest) in a temporary etcd",
     section = Section.BACKUPS,
     arguments = "[BACKUP]",
+    flags = SnapshotCommand.URL,
     timeout = Wait.UNLIMITED,
     unavailable = SnapshotCommand.NONE)
 @CommandSpec(
@@ -97,16 +101,21 @@ import sh.crit.e2d.spi.command.TextLayout;
     name = "snapshot check",
     summary = "tests the backup store, and warns about unsafe or expensive settings",
     section = Section.BACKUPS,
+    flags = SnapshotCommand.URL,
     unavailable = SnapshotCommand.NONE)
 @CommandSpec(
     name = "snapshot prune",
     summary = "deletes the backups that retention does not keep",
     section = Section.BACKUPS,
-    flags = "--dry-run: only shows what would be done",
+    flags = {SnapshotCommand.OWN_URL, "--dry-run: only shows what would be done"},
     timeout = Wait.THREE_MINUTES,
     unavailable = SnapshotCommand.NONE)
+// Tells the command line whether to pass a command with this URL to the node.
+@CommandSpec(name = "snapshot uses", arguments = "URL", unavailable = SnapshotCommand.NONE)
 public final class SnapshotCommand implements Command {
   static final String NONE = "no backups are configured: set snapshot.file";
+  static final String URL = "--url URL: a store's URL, or secondary (snapshot.file)";
+  static final String OWN_URL = "--url URL: the URL of one of this node's stores, or secondary";
 
   private final Snapshots snapshots;
 
@@ -121,12 +130,19 @@ public final class SnapshotCommand implements Command {
     Consumer<String> progress = call.progress();
     return switch (call.name()) {
       case "snapshot" -> one(snapshots.make(call.has("--replace-newer"), progress));
-      case "snapshot verify" -> one(snapshots.verify(id, progress));
+      case "snapshot verify" -> one(store(call).verify(id, progress));
       case "snapshot copy" -> one(snapshots.copy(id, call.value("--url"), progress));
-      case "snapshot list" -> new CommandResult<>(list(progress), BackupText::all);
-      case "snapshot status" -> status();
+      case "snapshot list" -> new CommandResult<>(list(call), BackupText::all);
+      case "snapshot status" ->
+          new CommandResult<>(
+              status(store(call), !call.has("--url")), BackupText::state, BackupText.State::isFine);
+      case "snapshot uses" ->
+          new CommandResult<>(
+              !StoreChoice.candidates(snapshots, id).isEmpty(),
+              (uses, screen) -> uses.toString(),
+              uses -> uses);
       case "snapshot drill" ->
-          new CommandResult<>(testRestore(snapshots, id, progress), BackupText::testRestored);
+          new CommandResult<>(testRestore(store(call), id, progress), BackupText::testRestored);
       case "snapshot export" -> export(call);
       case "snapshot rescue" ->
           new CommandResult<>(
@@ -135,16 +151,20 @@ public final class SnapshotCommand implements Command {
               view -> view.problems().isEmpty());
       case "snapshot check" ->
           new CommandResult<>(
-              new DoctorView(true, snapshots.check("this machine")),
+              new DoctorView(true, store(call).check("this machine")),
               DoctorText::of,
               DoctorView::passed);
       case "snapshot prune" -> {
         boolean dryRun = call.has("--dry-run");
         yield new CommandResult<>(
-            new BackupText.Pruned(dryRun, snapshots.prune(dryRun)), BackupText::pruned);
+            new BackupText.Pruned(dryRun, store(call).prune(dryRun)), BackupText::pruned);
       }
       default -> throw new IllegalArgumentException(call.name());
     };
+  }
+
+  private Snapshots store(Call call) throws E2dException {
+    return StoreChoice.of(snapshots, call);
   }
 
   private CommandResult<ExportView> export(Call call) throws E2dException {
@@ -164,32 +184,38 @@ public final class SnapshotCommand implements Command {
     return new CommandResult<>(backup, BackupText::one);
   }
 
-  private CommandResult<BackupText.State> status() {
-    BackupOutlook outlook = outlook();
-    return new CommandResult<>(
-        BackupText.State.of(snapshots.state(), outlook, snapshots.controlPlaneState()),
-        BackupText::state,
-        state -> state.problem().isEmpty());
+  private static BackupText.State status(Snapshots store, boolean both) {
+    Optional<BackupText.State> second =
+        store.secondary().filter(any -> both).map(its -> status(its, false));
+    BackupOutlook outlook = outlook(store);
+    return BackupText.State.of(store.state(), outlook, store.controlPlaneState(), second);
   }
 
   /**
    * Lists the full backups, and reports the point-in-time recovery window as a progress message.
    * The list alone would mislead, because even the newest full backup may be a day old.
    */
-  private List<BackupView> list(Consumer<String> progress) throws E2dException {
-    List<BackupView> backups = snapshots.list();
+  private List<BackupView> list(Call call) throws E2dException {
+    Consumer<String> progress = call.progress();
+    Snapshots store = store(call);
+    if (!call.has("--url") && store.secondary().isPresent()) {
+      progress.accept(
+          "there is a second store, %s; list it with --url secondary"
+              .formatted(store.secondary().get().state().withoutQuery()));
+    }
+    List<BackupView> backups = store.list();
     boolean several =
         backups.stream().map(BackupView::clusterId).filter(id -> !id.isEmpty()).distinct().count()
             > 1;
-    BackupView newest = several ? snapshots.state().newest() : null;
+    BackupView newest = several ? store.state().newest() : null;
     String changes =
         "with the incremental backups"
             + (newest == null ? "" : " of cluster " + newest.clusterId());
-    Optional.ofNullable(snapshots.state().newest())
+    Optional.ofNullable(store.state().newest())
         .map(BackupView::id)
         .filter(id -> backups.stream().skip(1).anyMatch(backup -> backup.id().equals(id)))
         .ifPresent(id -> progress.accept("no backup after " + id + " is restored automatically"));
-    outlook()
+    outlook(store)
         .restorable()
         .flatMap(stored -> BackupText.anySecond(stored, TextLayout.PLAIN))
         .ifPresent(time -> progress.accept(changes + ", " + time + " can be restored"));
@@ -200,8 +226,8 @@ public final class SnapshotCommand implements Command {
    * Returns the recovery window and the store's traffic. It waits only briefly for the store,
    * because operators ask for the status precisely when the store hangs.
    */
-  private BackupOutlook outlook() {
-    return snapshots.outlook(Duration.ZERO, Duration.ofSeconds(3));
+  private static BackupOutlook outlook(Snapshots store) {
+    return store.outlook(Duration.ZERO, Duration.ofSeconds(3));
   }
 
   private static Snapshots.TestRestore testRestore(

@@ -8,6 +8,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.text.HumanText;
@@ -51,6 +53,7 @@ public record RestoreTester(
     ControlPlaneBackups controlPlane,
     Path directory,
     Timing clock) {
+  private static final Logger LOG = LoggerFactory.getLogger(RestoreTester.class);
 
   /**
    * Tests a backup. Only one test runs at a time, so any existing temporary files must be left over
@@ -67,12 +70,36 @@ public record RestoreTester(
     try (BackupsInUse.Hold hold = fetcher.inUse().hold(catalog, listing)) {
       Point point = points.find(catalog, listing, id);
       hold.keepOnly(BackupsInUse.ids(point));
-      return testRestore(catalog, point, id.isEmpty(), forecast, progress);
+      Snapshots.TestRestore passed =
+          testRestore(catalog, listing, point, id.isEmpty(), forecast, progress);
+      LOG.info(
+          "restore test passed: store {}, node {}, backup {}, revision {}, last write {}",
+          passed.store(),
+          passed.node(),
+          passed.backup().id(),
+          passed.revision(),
+          passed.lastWriteTime().isEmpty() ? "unknown" : passed.lastWriteTime());
+      return passed;
+    }
+  }
+
+  /** Returns this node's name. A command that runs without a node has only the machine's. */
+  private String node() {
+    String name = parts.name().get();
+    try {
+      return name.isEmpty() ? Files.readString(Path.of("/proc/sys/kernel/hostname")).strip() : name;
+    } catch (IOException e) {
+      return "";
     }
   }
 
   private Snapshots.TestRestore testRestore(
-      Catalog catalog, Point point, boolean newest, RestoreForecast forecast, RestoreMeter progress)
+      Catalog catalog,
+      Listing listing,
+      Point point,
+      boolean newest,
+      RestoreForecast forecast,
+      RestoreMeter progress)
       throws E2dException {
     Entry backup = point.chain().base();
     Instant begin = clock.instant();
@@ -89,6 +116,7 @@ public record RestoreTester(
       requireUndoubted(point, catalog);
       List<String> notes = files.requirePassed();
       Instant end = clock.instant();
+      Optional<Instant> written = points.byTime(catalog, listing, end).written(point);
       long millis = Duration.between(begin, end).toMillis();
       Entry.RestoreTest test =
           new Entry.RestoreTest(
@@ -102,7 +130,10 @@ public record RestoreTester(
           HexId.format(found.hash()),
           base.compared() && !point.replays(),
           millis,
-          notes);
+          notes,
+          catalog.url(),
+          node(),
+          written.map(Instant::toString).orElse(""));
     } catch (E2dException e) {
       recordIfDamaged(catalog, backup, e);
       throw e;

@@ -254,6 +254,7 @@ public final class BackupStatus {
         why = topic.begins + problem(topic);
       }
     }
+    List<Notice> notices = notices(now, progressing);
     return new Snapshots.State(
         url,
         newest,
@@ -262,12 +263,13 @@ public final class BackupStatus {
         reach,
         written(proven),
         written(upToDate()),
-        notices(now, progressing).size(),
+        notices.size(),
         overdueChanges.isEmpty() ? "" : Topic.CHANGES.begins + overdueChanges,
         cause(!why.isEmpty() && !isFirstAwaited(why)),
         isScheduled()
             ? Collections.max(List.of(interval.multipliedBy(LATE), MIN_PROMISE))
-            : Duration.ZERO);
+            : Duration.ZERO,
+        notices);
   }
 
   private Optional<Cause> cause(boolean failing) {

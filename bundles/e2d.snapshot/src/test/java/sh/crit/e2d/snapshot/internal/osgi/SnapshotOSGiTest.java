@@ -129,6 +129,7 @@ class SnapshotOSGiTest {
             List.of(),
             NodeStatusView.BackupHealth.PENDING,
             Optional.empty(),
+            List.of(),
             List.of());
     return (NodeService)
         Proxy.newProxyInstance(

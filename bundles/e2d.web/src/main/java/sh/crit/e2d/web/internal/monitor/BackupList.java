@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.Executor;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.process.JavaInstallation;
+import sh.crit.e2d.internal.snapshot.BackupOutlook;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
 
@@ -17,6 +18,7 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
  */
 final class BackupList {
   private static final Duration MAX_AGE = Duration.ofMinutes(5);
+  private static final Duration OUTLOOK_AGE = Duration.ofSeconds(30);
   private static final int MAX_SHOWN = 5000;
 
   private final Executor calls;
@@ -56,6 +58,15 @@ final class BackupList {
       String next,
       String reach) {}
 
+  /**
+   * What the status page shows of a store.
+   *
+   * @param restorable what can be restored from it; null if unknown
+   * @param traffic the traffic with it; null if unknown
+   */
+  record Shown(
+      Summary backups, BackupOutlook.Restorable restorable, BackupOutlook.Traffic traffic) {}
+
   BackupList(Executor calls, InstantSource clock) {
 
     this.calls = calls;
@@ -66,8 +77,14 @@ final class BackupList {
     return contents;
   }
 
+  Shown view(Snapshots snapshots) {
+    BackupOutlook outlook = snapshots.outlook(OUTLOOK_AGE, Duration.ZERO);
+    return new Shown(
+        summarize(snapshots), outlook.restorable().orElse(null), outlook.traffic().orElse(null));
+  }
+
   /** Summarizes the backups, and reads the store again if it may have changed. */
-  Summary summarize(Snapshots snapshots) {
+  private Summary summarize(Snapshots snapshots) {
     Snapshots.State state = snapshots.state();
     Object news = List.of(Objects.toString(state.newest()), state.cause());
     boolean old = Duration.between(asked, clock.instant()).abs().compareTo(MAX_AGE) >= 0;

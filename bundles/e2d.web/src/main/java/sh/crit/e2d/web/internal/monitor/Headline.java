@@ -25,8 +25,8 @@ import sh.crit.e2d.web.internal.history.TimelineEvent;
  *
  * @param level {@code fine} without a problem, {@code degraded} if the cluster is still expected to
  *     serve clients, or {@code waiting} if it does not serve them
- * @param cause identifies the problem by its kind and the affected nodes; stays the same while the
- *     problem lasts
+ * @param cause identifies the problem by its kind and the affected nodes or store; stays the same
+ *     while the problem lasts
  * @param text the sentence
  * @param help the remedy and the details; may be empty
  * @param command a command for the remedy, which never contains a node name; may be empty
@@ -102,7 +102,10 @@ record Headline(
     Optional<String> error = details(List.of(problem), status).findFirst();
     return switch (problem.cause()) {
       case BACKUP_FAILING -> problem.summary() + error.map(line -> " (" + line + ")").orElse("");
-      case TWO_HISTORIES -> error.orElse(problem.summary());
+      case TWO_HISTORIES ->
+          error
+              .map(line -> problem.store().isEmpty() ? line : problem.store() + ": " + line)
+              .orElse(problem.summary());
       default -> problem.summary();
     };
   }
@@ -124,7 +127,7 @@ record Headline(
               String.join(",", problem.nodes());
           case CLIENT_CERTIFICATE ->
               Integer.toHexString(details(List.of(problem), status).toList().hashCode());
-          default -> "";
+          default -> problem.store();
         };
     return (problem.cause().code() + " " + subject).strip();
   }
@@ -132,14 +135,17 @@ record Headline(
   /** Returns this node's own warnings about the problems. An alarm is already in the advice. */
   private static Stream<String> details(List<Problem> problems, NodeStatusView status) {
     return problems.stream()
-        .map(Problem::cause)
-        .map(cause -> cause == Cause.DATABASE_FULL ? Cause.SPACE : cause)
-        .flatMap(cause ->
-            cause == Cause.NO_QUORUM || cause == Cause.QUORUM_UNKNOWN
-                ? Stream.of(status.reason())
-                : status.codedWarnings().stream().filter(cause::isShownBy).map(Notice::message))
+        .flatMap(problem -> details(problem.cause(), status.only(problem.store())))
         .filter(line -> !line.isEmpty() && !status.alarms().contains(line))
         .distinct();
+  }
+
+  private static Stream<String> details(Cause cause, NodeStatusView status) {
+    return switch (cause) {
+      case DATABASE_FULL -> details(Cause.SPACE, status);
+      case NO_QUORUM, QUORUM_UNKNOWN -> Stream.of(status.reason());
+      default -> status.codedWarnings().stream().filter(cause::isShownBy).map(Notice::message);
+    };
   }
 
   private static String command(Problem problem, NodeStatusView status) {
@@ -154,7 +160,11 @@ record Headline(
       case NODE_SILENT -> START;
       case REFUSED -> "e2d plan";
       case VOTERS_MISSING -> "e2d discover";
-      case WRONG_BACKUP, TWO_HISTORIES, BACKUP_UNUSABLE -> "e2d snapshot list";
+      case WRONG_BACKUP, TWO_HISTORIES, BACKUP_UNUSABLE -> {
+        boolean second =
+            status.stores().stream().skip(1).anyMatch(its -> its.name().equals(problem.store()));
+        yield "e2d snapshot list" + (second ? " --url secondary" : "");
+      }
       case BACKUP_FAILING -> "e2d snapshot status";
       case BACKUP_LATE, BACKUP_PENDING -> "e2d snapshot";
       case CLIENT_CERTIFICATE -> "e2d certs list";

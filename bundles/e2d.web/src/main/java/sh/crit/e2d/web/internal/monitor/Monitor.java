@@ -41,7 +41,7 @@ import sh.crit.e2d.internal.node.PlanView;
 import sh.crit.e2d.internal.notice.Notice;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.runtime.SideChannel;
-import sh.crit.e2d.internal.snapshot.BackupOutlook;
+import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.standby.StandbyView;
 import sh.crit.e2d.web.internal.alert.Alert;
 import sh.crit.e2d.web.internal.alert.Alerter;
@@ -63,7 +63,6 @@ public final class Monitor implements AutoCloseable {
   private static final Duration WATCHED = Duration.ofMillis(250);
   private static final Duration UNSETTLED = Duration.ofSeconds(1);
   private static final Duration AT_REST = Duration.ofSeconds(5);
-  private static final Duration OUTLOOK_AGE = Duration.ofSeconds(30);
 
   /** How long the cluster is polled more often after a new problem has begun. */
   private static final Duration SETTLING = Duration.ofMinutes(2);
@@ -107,6 +106,7 @@ public final class Monitor implements AutoCloseable {
   private final Sampler sampler;
   private final PeerReports peers;
   private final BackupList backups;
+  private final BackupList secondary;
   private final EventRecorder events;
   private final SentAlerts sent;
   private final Alerter alerter;
@@ -161,6 +161,7 @@ public final class Monitor implements AutoCloseable {
     sampler = new Sampler(sources, calls, timeline, clock, nanos);
     peers = new PeerReports(sources, calls, timeline::add, nanos);
     backups = new BackupList(calls, clock);
+    secondary = new BackupList(calls, clock);
     events = new EventRecorder(timeline, peers::share, clock.millis());
     sent = new SentAlerts(setup.files().history().resolve("alerts.json"), writer);
     alerter = new Alerter(setup.receivers(), setup.alertAfter(), sent, calls, nanos);
@@ -319,23 +320,18 @@ public final class Monitor implements AutoCloseable {
         .map(Peer::info)
         .forEach(info -> info.vitals().ifPresent(its -> measurements.put(info.clientUrl(), its)));
     measurements.put(cluster.status().clientUrl(), nodeService.measurements());
-    BackupOutlook outlook =
-        sources
-            .snapshots()
-            .map(service -> service.outlook(OUTLOOK_AGE, Duration.ZERO))
-            .orElse(BackupOutlook.UNKNOWN);
+    Optional<Snapshots> first = sources.snapshots();
+    List<BackupList.Shown> stores =
+        Stream.concat(
+                first.map(backups::view).stream(),
+                first.flatMap(Snapshots::secondary).map(secondary::view).stream())
+            .toList();
     List<NodeInfo> reachable =
         Stream.concat(
                 others.stream().map(Peer::info),
                 sources.gossip().flatMap(Gossip::published).stream())
             .toList();
-    return Overview.Details.of(
-        cluster,
-        plan,
-        sources.snapshots().map(backups::summarize),
-        outlook,
-        measurements,
-        reachable);
+    return Overview.Details.of(cluster, plan, stores, measurements, reachable);
   }
 
   private Optional<MemberStatus> etcd(String clientUrl) {
@@ -351,6 +347,7 @@ public final class Monitor implements AutoCloseable {
     news.add(HealthProblemText.essence(local.ailments()));
     news.add(
         List.of(local.state(), local.leader(), local.paused(), local.backups(), local.reports()));
+    local.stores().forEach(store -> news.add(List.of(store.backups(), store.reports())));
     news.add(
         Notice.concat(local.codedWaits(), local.codedWarnings()).stream()
             .map(Notice::code)
@@ -417,7 +414,10 @@ public final class Monitor implements AutoCloseable {
     }
     if (!status.members().isEmpty()) {
       Headline backup = Headline.of(status, Cause.BACKUP_LATE::equals, "no backup is late", proven);
-      if (!backup.isFine() || status.rpoSeconds().isPresent() || sources.snapshots().isEmpty()) {
+      boolean known =
+          status.rpoSeconds().isPresent()
+              && status.stores().stream().allMatch(its -> its.rpoSeconds().isPresent());
+      if (!backup.isFine() || known || sources.snapshots().isEmpty()) {
         alerts.add(alert(Alert.BACKUP, backup, status));
       }
       Headline clients =

@@ -2,7 +2,6 @@ package sh.crit.e2d.web.internal.monitor;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import sh.crit.e2d.internal.cluster.HealthProblem;
 import sh.crit.e2d.internal.cluster.Measurements;
@@ -69,6 +68,7 @@ record Overview(
    * @param backups null if no backups are configured
    * @param restorable what can be restored from the backup store; null if unknown
    * @param traffic the traffic with the backup store; null if unknown
+   * @param secondary the last three for the second store; null without one
    * @param standby null unless the cluster has a standby, is one, or was one
    * @param sick the names of the unhealthy members
    * @param vitals the nodes' measurements, by client URL
@@ -89,6 +89,7 @@ record Overview(
       BackupList.Summary backups,
       BackupOutlook.Restorable restorable,
       BackupOutlook.Traffic traffic,
+      BackupList.Shown secondary,
       StandbyView standby,
       List<HealthProblem> ailments,
       List<String> sick,
@@ -99,11 +100,12 @@ record Overview(
     static Details of(
         ClusterState cluster,
         PlanView plan,
-        Optional<BackupList.Summary> backups,
-        BackupOutlook outlook,
+        List<BackupList.Shown> stores,
         Map<String, Measurements> measurements,
         List<NodeInfo> reachable) {
       NodeStatusView status = cluster.status();
+      BackupList.Shown first =
+          stores.isEmpty() ? new BackupList.Shown(null, null, null) : stores.getFirst();
       List<String> versions =
           cluster.where(NodeCard::answers).stream().map(node -> node.etcd().version()).toList();
       return new Details(
@@ -117,9 +119,10 @@ record Overview(
           cluster.isCompanion() ? "" : status.etcdVersion(),
           cluster.isCompanion() ? "" : dueUpgrade(versions),
           plan,
-          backups.orElse(null),
-          outlook.restorable().orElse(null),
-          outlook.traffic().orElse(null),
+          first.backups(),
+          first.restorable(),
+          first.traffic(),
+          stores.size() > 1 ? stores.getLast() : null,
           status.standby().orElse(null),
           status.ailments(),
           cluster.where(cluster::isUnhealthy).stream().map(NodeCard::name).toList(),

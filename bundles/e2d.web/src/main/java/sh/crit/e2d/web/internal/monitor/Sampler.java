@@ -91,10 +91,15 @@ final class Sampler {
   record Sample(NodeStatusView status, List<MemberView> members) {
     /** Adds what is known without a request, because a sample may be a minute old. */
     Sample with(NodeStatusView local) {
-      Optional<Long> rpo =
-          local.clusterId().equals(status.clusterId()) ? local.rpoSeconds() : Optional.empty();
+      boolean same = local.clusterId().equals(status.clusterId());
       return new Sample(
-          status.withHealthProblems(local.ailments()).with(local.backups(), rpo, local.reports()),
+          status
+              .withHealthProblems(local.ailments())
+              .with(local.backups(), local.rpoSeconds().filter(any -> same), local.reports())
+              .withStores(
+                  local.stores().stream()
+                      .map(its -> its.with(its.backups(), its.rpoSeconds().filter(any -> same)))
+                      .toList()),
           members);
     }
   }

@@ -168,7 +168,8 @@ final class SampleCluster {
             all,
             NodeStatusView.BackupHealth.OK,
             Optional.of(0L),
-            reports);
+            reports,
+            List.of());
     return ClusterState.of(
         new Sampler.Sample(status.with(standby).withHealthProblems(healthProblems), listed),
         own,

@@ -119,7 +119,8 @@ class BackupTextTest {
         """
             + ABOUT_SEALED,
         BackupText.state(
-            BackupText.State.of(new FakeSnapshots().state, FakeSnapshots.OUTLOOK, ""),
+            BackupText.State.of(
+                new FakeSnapshots().state, FakeSnapshots.OUTLOOK, "", Optional.empty()),
             TextLayout.PLAIN));
     assertEquals(
         """
@@ -137,7 +138,8 @@ class BackupTextTest {
                 "",
                 Optional.empty(),
                 Optional.empty(),
-                ""),
+                "",
+                Optional.empty()),
             TextLayout.PLAIN));
   }
 
@@ -146,6 +148,9 @@ class BackupTextTest {
     assertEquals(
         """
         restore test passed in 12 s
+        store          s3://bucket/etcd
+        node           alpha
+        last write     2026-01-02T03:04:55Z
         revision       4716
         keys           12
         hash           1f2e3d4c
@@ -211,7 +216,8 @@ class BackupTextTest {
                     "r\u001b",
                     Optional.empty(),
                     Optional.empty(),
-                    ""),
+                    "",
+                    Optional.empty()),
                 TextLayout.PLAIN)
             .contains("\u001b"));
   }

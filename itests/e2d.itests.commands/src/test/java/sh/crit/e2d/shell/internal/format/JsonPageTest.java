@@ -9,13 +9,22 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import sh.crit.e2d.internal.node.NodeStatusView;
+import sh.crit.e2d.internal.node.StoreStatus;
+import sh.crit.e2d.shell.internal.FakeSnapshots;
+import sh.crit.e2d.shell.internal.SampleViews;
+import sh.crit.e2d.shell.internal.command.Json;
+import sh.crit.e2d.snapshot.internal.command.BackupText;
 
 /** The manual lists exactly the fields of each answer. */
 class JsonPageTest {
@@ -31,7 +40,8 @@ class JsonPageTest {
   private static Set<String> fields(String answer) throws IOException {
     Set<String> fields = new TreeSet<>();
     Deque<Level> above = new ArrayDeque<>();
-    for (String line : Files.readAllLines(ANSWERS.resolve(answer + ".json"))) {
+    String json = Files.readString(ANSWERS.resolve(answer + ".json")) + withTwoStores(answer);
+    for (String line : json.lines().toList()) {
       Matcher field = FIELD.matcher(line);
       if (field.matches()) {
         int depth = field.group(1).length();
@@ -43,6 +53,25 @@ class JsonPageTest {
       }
     }
     return fields;
+  }
+
+  private static String withTwoStores(String answer) {
+    StoreStatus store =
+        new StoreStatus(
+            "a",
+            Optional.empty(),
+            NodeStatusView.BackupHealth.OK,
+            Optional.empty(),
+            Optional.empty(),
+            List.of(),
+            List.of());
+    Function<Optional<BackupText.State>, BackupText.State> state =
+        second -> BackupText.State.of(new FakeSnapshots().state, FakeSnapshots.OUTLOOK, "", second);
+    return switch (answer) {
+      case "status" -> Json.of(SampleViews.running().withStores(List.of(store)));
+      case "snapshot-status" -> Json.of(state.apply(Optional.of(state.apply(Optional.empty()))));
+      default -> "";
+    };
   }
 
   /** The first cells of the table below a heading. */

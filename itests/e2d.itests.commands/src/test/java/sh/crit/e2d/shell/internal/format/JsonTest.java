@@ -87,7 +87,10 @@ class JsonTest {
     assertEquals(golden("drill.json"), Json.of(SampleViews.testRestored()) + "\n");
     assertEquals(
         golden("snapshot-status.json"),
-        Json.of(BackupText.State.of(new FakeSnapshots().state, FakeSnapshots.OUTLOOK, "")) + "\n");
+        Json.of(
+                BackupText.State.of(
+                    new FakeSnapshots().state, FakeSnapshots.OUTLOOK, "", Optional.empty()))
+            + "\n");
     assertEquals(golden("prune.json"), Json.of(new BackupText.Pruned(true, List.of(OLD))) + "\n");
     assertEquals(golden("restore.json"), Json.of(new BackupText.Unpacked("/var/new", OLD)) + "\n");
   }
@@ -104,7 +107,8 @@ class JsonTest {
                 "",
                 Optional.empty(),
                 Optional.empty(),
-                ""));
+                "",
+                Optional.empty()));
     assertTrue(json.contains("\"newest\": null,\n  \"problem\": \"no way\""), json);
   }
 

@@ -254,7 +254,7 @@ class TextTest {
   void statusSaysUpToWhenWritesAreStored() {
     TextLayout screen = TextLayout.PLAIN.at(Instant.parse("2026-01-02T03:06:10Z"));
     String text =
-        StatusText.of(SampleViews.running(), () -> fail("the store is asked"), NO_ETCD, screen);
+        StatusText.of(SampleViews.running(), store -> fail("the store is asked"), NO_ETCD, screen);
 
     assertTrue(text.contains("server until 2026-03-02T03:04:05Z (in 58 days)\n"), text);
     assertTrue(text.contains("revision 4700, as of 2026-01-02T03:04:05Z (2 min ago)\n"), text);
@@ -262,7 +262,7 @@ class TextTest {
     NodeStatusView later =
         SampleViews.running(
             new NodeStatusView.SnapshotView(4700, "2026-01-02T03:04:05.051227432Z", true, 4711));
-    text = StatusText.of(later, () -> "2026-01-02T03:06:05Z", NO_ETCD, screen);
+    text = StatusText.of(later, store -> "2026-01-02T03:06:05Z", NO_ETCD, screen);
     assertTrue(text.contains("revision 4700, 2026-01-02T03:04:05Z (2 min ago), verified"), text);
     assertTrue(text.contains("revision 4711, as of 2026-01-02T03:06:05Z (5 s ago)\n"), text);
     List<NodeStatusView.Report> wrong =
@@ -279,7 +279,7 @@ class TextTest {
   @Test
   void statusAdvisesAnUpgradeOnlyToAnEtcdThatComesWithE2d() {
     Function<String, String> beside =
-        other -> StatusText.of(SampleViews.running(), () -> "", other::equals, TextLayout.PLAIN);
+        other -> StatusText.of(SampleViews.running(), store -> "", other::equals, TextLayout.PLAIN);
 
     assertTrue(beside.apply("3.6").contains("3.5.30, pid 4242; no longer supported, see docs"));
     assertTrue(beside.apply("3.5").contains("3.5.30, pid 4242\n"));
@@ -352,7 +352,7 @@ class TextTest {
   void theStatusBeginsWithItsMeaningAndSaysThatThereAreNoBackups() {
     NodeStatusView view =
         SampleViews.waiting().with(BackupHealth.NOT_CONFIGURED, Optional.empty(), List.of());
-    String text = StatusText.of(view, () -> "", NO_ETCD, TextLayout.PLAIN);
+    String text = StatusText.of(view, store -> "", NO_ETCD, TextLayout.PLAIN);
     assertTrue(
         text.startsWith("condition      Unavailable\ncause          this node sees no "), text);
     assertTrue(text.endsWith("last backup    none: no backups are configured"), text);
@@ -360,6 +360,6 @@ class TextTest {
 
   /** The details, which follow the assessment. */
   private static String status(NodeStatusView view, TextLayout screen) {
-    return StatusText.of(view, () -> "", NO_ETCD, screen).split("\n\n", 2)[1];
+    return StatusText.of(view, store -> "", NO_ETCD, screen).split("\n\n", 2)[1];
   }
 }
