@@ -49,7 +49,9 @@ public record Ownership(
     /**
      * The owner has answered this node, which has no data and has never seen any of its machines.
      */
-    OUTSIDER
+    OUTSIDER,
+    /** The store's owner has another partner store, so this node leaves the store alone. */
+    OTHER_PAIR
   }
 
   /** What the ownership of the store means for this node. */

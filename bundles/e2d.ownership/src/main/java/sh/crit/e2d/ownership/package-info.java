@@ -50,6 +50,19 @@
  * All states but Outdated and TakenOver survive a restart. An empty node forgets its state when it
  * joins a cluster, or when the store gets another owner.
  *
+ * <h2>Two stores</h2>
+ *
+ * The protocol runs in each store, and each record names the other store as its <em>partner</em>.
+ *
+ * <pre>
+ * PairRule     A store with another partner is neither asked nor claimed without a command. A claim
+ *                needs silence or proof in both stores, and is made in the first. Whoever reads
+ *                both repeats the later claim in the other store
+ * PairVerdict  The node acts on the stricter answer. If a store fails, the node has no answer,
+ *                unless the other one holds it up
+ * PairChoice   Empty nodes restore the later state of one history, and otherwise wait
+ * </pre>
+ *
  * <h2>Who acts</h2>
  *
  * <pre>

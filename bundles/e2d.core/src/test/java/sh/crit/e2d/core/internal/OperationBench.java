@@ -317,6 +317,7 @@ public final class OperationBench {
         Observations.GOSSIP,
         ClusterSpec.of(3, "token", minute, minute),
         backupUrl,
+        "",
         minute,
         defragmenting,
         MaintenanceWindow.ifSet(maintenanceWindow));

@@ -33,6 +33,11 @@ public record NodeFiles(Path dataDir) {
     dataDir = dataDir.toAbsolutePath().normalize();
   }
 
+  /** Returns the counterpart, for {@code snapshot.secondary}, of a file about the backup store. */
+  public static Path ofSecondStore(Path file) {
+    return file.resolveSibling("secondary." + file.getFileName());
+  }
+
   /** etcd's member data. */
   public Path member() {
     return dataDir.resolve("member");

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.internal.files.NodeFiles;
@@ -129,7 +130,10 @@ record LifecycleCommands(OfflineContext context) implements OfflineCommand {
             choice,
             context.process().environment(),
             node.configuration().network(),
-            node.configuration().get(Keys.SNAPSHOT_FILE).isPresent());
+            (int)
+                Stream.of(Keys.SNAPSHOT_FILE, Keys.SNAPSHOT_SECONDARY)
+                    .flatMap(key -> node.configuration().get(key).stream())
+                    .count());
     first.start(
         node.files(),
         new NamedPeers(context.process().layout(), Versions.own(), node.configuration())::areOnly);

@@ -18,6 +18,8 @@ public sealed interface HistoryRelation {
 
   /** Why a cluster has diverged. */
   enum Reason {
+    /** The other one of the cluster's two stores has a successor. */
+    REPLACED,
     /**
      * The cluster runs on a clone of the owner's disks, and the owner has said that it is alive.
      */

@@ -1,11 +1,14 @@
 package sh.crit.e2d.ownership.history;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.history.HistoryRelation.Diverged;
 import sh.crit.e2d.ownership.history.HistoryRelation.Reason;
+import sh.crit.e2d.ownership.node.Participant;
 
 /**
  * Decides whether a cluster continues the history of backups in its store. The store records which
@@ -49,7 +52,9 @@ public final class HistoryRule {
      * The machines are the recorded ones, the owner does not answer, or the owner has another
      * cluster ID.
      */
-    SETTLED
+    SETTLED,
+    /** The cluster has two stores, and one of them records that a successor has served. */
+    REPLACED
   }
 
   /** What a node has found out about its cluster's data. */
@@ -82,6 +87,9 @@ public final class HistoryRule {
     }
     if (isRolledBack(evidence)) {
       return new Diverged(Reason.ROLLED_BACK);
+    }
+    if (identity == Identity.REPLACED && head == Head.SAME_ID) {
+      return new Diverged(Reason.REPLACED);
     }
     if (identity == Identity.PENDING || evidence.contains(Evidence.MAY_LAG)) {
       return new HistoryRelation.Unknown();
@@ -119,5 +127,24 @@ public final class HistoryRule {
       return before;
     }
     return ownership.verdict() == Ownership.Verdict.ASKING ? Identity.PENDING : Identity.SETTLED;
+  }
+
+  /**
+   * Like {@link #identity}, for a cluster with two stores. Its successor may never write to this
+   * one, so the author of the last backup cannot simply go on.
+   */
+  public static Identity identityInPair(Identity before, Ownership ownership, Participant me) {
+    Identity alone = identity(before, ownership, me.role() == Participant.Role.SERVING);
+    String own = me.instance().cluster();
+    if (alone == Identity.CLONE || own.isEmpty()) {
+      return alone;
+    }
+    if (ownership.finding() == Ownership.Finding.OTHER_PAIR) {
+      return Identity.PENDING;
+    }
+    boolean replaced =
+        !List.of("", own).contains(ownership.ownerId())
+            && ownership.replaced().contains(HexId.parse(own));
+    return replaced ? Identity.REPLACED : alone;
   }
 }

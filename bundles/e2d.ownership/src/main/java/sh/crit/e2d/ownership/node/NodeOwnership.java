@@ -130,7 +130,7 @@ public record NodeOwnership(
                       ? new Replaced(by.successor(), true)
                       : new Outdated());
       case CLONE -> confirmed(CURRENT);
-      case NONE, UNLISTED, NEIGHBOUR, OUTSIDER -> this;
+      case NONE, UNLISTED, NEIGHBOUR, OUTSIDER, OTHER_PAIR -> this;
     };
   }
 
@@ -264,7 +264,7 @@ public record NodeOwnership(
         members.quorum() ? Role.SERVING : idle,
         intent(members.quorum(), verdict),
         place,
-        new Participant.Past(false, false, "", state.saved(), last, marks));
+        new Participant.Past(false, false, "", state.saved(), last, marks, Optional.empty()));
   }
 
   /**

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import sh.crit.e2d.ownership.ClusterInstance;
 
@@ -110,6 +111,7 @@ public record Participant(
    * @param restored whether the cluster was restored, and has stored no backup in this store since
    * @param fromHere whether it was restored from the backups in this store
    * @param instead the cluster that it has replaced on an operator's command; or empty
+   * @param chosen for a node without data, the cluster whose backup the operator has chosen
    */
   public record Past(
       boolean restored,
@@ -117,21 +119,34 @@ public record Participant(
       String instead,
       OwnerState state,
       EtcdStart start,
-      Set<Mark> marks) {
+      Set<Mark> marks,
+      Optional<String> chosen) {
     /** The value for a cluster without a relevant past. */
     public static final Past NONE =
-        new Past(false, false, "", new OwnerState.Current(), new EtcdStart.Confirmed(), Set.of());
+        new Past(
+            false,
+            false,
+            "",
+            new OwnerState.Current(),
+            new EtcdStart.Confirmed(),
+            Set.of(),
+            Optional.empty());
 
     /** Returns a copy with other facts about a restore. */
     public Past withRestore(boolean restored, boolean fromHere, String instead) {
-      return new Past(restored, fromHere, instead, state, start, marks);
+      return new Past(restored, fromHere, instead, state, start, marks, chosen);
+    }
+
+    /** Returns a copy with the operator's choice. */
+    public Past withChosen(Optional<String> cluster) {
+      return new Past(restored, fromHere, instead, state, start, marks, cluster);
     }
 
     /** Returns a copy with one more mark. */
     public Past with(Mark mark) {
       Set<Mark> all = EnumSet.of(mark);
       all.addAll(marks);
-      return new Past(restored, fromHere, instead, state, start, Set.copyOf(all));
+      return new Past(restored, fromHere, instead, state, start, Set.copyOf(all), chosen);
     }
   }
 

@@ -62,6 +62,8 @@ public final class OwnerProtocol {
    */
   private Optional<ClusterInstance> askedAs = Optional.empty();
 
+  private volatile Optional<Partner.Sighting> seen = Optional.empty();
+
   private long lastQuestion = -1;
   private long lastQuestionNanos;
 
@@ -89,14 +91,23 @@ public final class OwnerProtocol {
     this.millis = millis;
   }
 
+  /**
+   * Returns the result of the last turn, for the protocol of the node's other store. May be called
+   * from any thread.
+   */
+  public Optional<Partner.Sighting> seen() {
+    return seen;
+  }
+
   /** See {@link StoreOwnership#turn}. */
-  public Ownership turn(Ledger ledger, Participant me) throws E2dException {
+  public Ownership turn(Ledger ledger, Participant me, Partner partner) throws E2dException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return attempt(ledger, me);
+        return attempt(ledger, me, partner);
       } catch (E2dException e) {
         if (e.code() != ErrorCode.PRECONDITION_FAILED || attempt == ATTEMPTS) {
           probe.restart();
+          seen = seen.map(Partner.Sighting::failed);
           // A cluster that is down but has its data does not restart its wait for an answer, so
           // that an intermittently failing store cannot keep it down forever.
           if (me.role() != Role.DOWN) {
@@ -138,54 +149,89 @@ public final class OwnerProtocol {
     return Optional.of(ownership(Verdict.OWNER, next, RestoreTrace.NONE).with(Finding.UNLISTED));
   }
 
-  private Ownership attempt(Ledger ledger, Participant me) throws E2dException {
+  private Ownership attempt(Ledger ledger, Participant me, Partner partner) throws E2dException {
     long begun = nanos.getAsLong();
     Optional<OwnerRecord> stored = ledger.read();
     long ended = nanos.getAsLong();
     Optional<History> found = ledger.history();
     if (found.isEmpty()) {
+      see(partner, Optional.empty(), Verdict.VACANT, begun);
       return Ownership.VACANT;
     }
     History history = found.get();
-    OwnerRecord record = OwnerRecord.inForce(stored, history);
-    OwnerRule rule = new OwnerRule(record, me);
+    PairRule pair = new PairRule(partner, me, begun);
+    Optional<OwnerRecord> later =
+        pair.overriding(OwnerRecord.inForce(stored, history), history.timeline());
+    if (later.isPresent()) {
+      writeIfAllowed(ledger, later.get());
+      stored = ledger.read();
+    }
+    OwnerRecord own = OwnerRecord.inForce(stored, history);
+    OwnerRule rule = new OwnerRule(pair.overriding(own, history.timeline()).orElse(own), me);
     if (me.intent() == Intent.PROBE) {
-      return Ownership.of(probe.turn(ledger, rule, begun, nanos), record.owner().describe());
+      return Ownership.of(probe.turn(ledger, rule, begun, nanos), rule.record().owner().describe());
     }
     OwnerRule.Answer answer = listen(rule, begun, ended);
-    OwnerRule.Ruling ruling = rule.decide(history, answer, inquiry);
-    Optional<OwnerRecord> owned = owned(rule, ruling, history);
+    OwnerRule.Ruling alone =
+        pair.ofOtherPair(rule, history).orElseGet(() -> rule.decide(history, answer, inquiry));
+    OwnerRule.Ruling ruling = pair.restrict(rule, alone, history);
+    Optional<OwnerRecord> owned = owned(rule, ruling, history, partner);
     if (owned.isPresent()) {
       if (!stored.equals(owned)) {
         writeIfAllowed(ledger, owned.get());
       }
       askedAs = Optional.empty();
+      see(partner, owned, Verdict.OWNER, begun);
       return ownership(Verdict.OWNER, owned.get(), RestoreTrace.NONE);
     }
-    if (rule.answersForOwner() && record.exchange().isOpen()) {
-      writeIfAllowed(
-          ledger, record.with(record.exchange().withAnswer("", me.role(), millis.getAsLong())));
-    } else if (asks(rule, ruling, stored.isPresent()) && inquiry.isDue(exchange(rule), ended)) {
-      askIfAllowed(ledger, rule);
+    if (ruling.finding() != Finding.OTHER_PAIR) {
+      speak(
+          ledger,
+          rule,
+          asks(rule, alone, stored.isPresent()) && inquiry.isDue(exchange(rule), ended));
     }
+    see(partner, Optional.of(rule.record()), pair.shown(rule, alone, history), begun);
     RestoreTrace trace =
         ruling.verdict() == Verdict.APART ? RestoreTrace.NONE : trace(rule, history);
-    return ownership(ruling.verdict(), record, trace).with(ruling.finding());
+    return ownership(ruling.verdict(), rule.record(), trace).with(ruling.finding());
+  }
+
+  /** Answers for the owner, or else asks it. */
+  private void speak(Ledger ledger, OwnerRule rule, boolean asks) throws E2dException {
+    OwnerRecord record = rule.record();
+    if (rule.answersForOwner() && record.exchange().isOpen()) {
+      writeIfAllowed(
+          ledger,
+          record.with(record.exchange().withAnswer("", rule.me().role(), millis.getAsLong())));
+    } else if (asks) {
+      askIfAllowed(ledger, rule);
+    }
+  }
+
+  private void see(Partner partner, Optional<OwnerRecord> record, Verdict verdict, long begun) {
+    if (partner.exists()) {
+      boolean paired = record.filter(partner::isNamedIn).isPresent();
+      seen = Optional.of(new Partner.Sighting(record, paired, Optional.of(verdict), begun));
+    }
   }
 
   /** Returns the updated record if this node's cluster keeps or takes the store. */
-  private Optional<OwnerRecord> owned(OwnerRule rule, OwnerRule.Ruling ruling, History history) {
+  private Optional<OwnerRecord> owned(
+      OwnerRule rule, OwnerRule.Ruling ruling, History history, Partner partner) {
     OwnerRecord record = rule.record();
     Participant me = rule.me();
     if (ruling.verdict() == Verdict.OWNER) {
       boolean moved = !rule.isOwner();
+      OwnerRecord next =
+          renewed(moved ? record.withMachines(Map.of(), Map.of()) : record, history, me);
       return Optional.of(
-          renewed(moved ? record.withMachines(Map.of(), Map.of()) : record, history, me));
+          me.role() == Role.SERVING ? next.pairedAt(me.place().address(), partner.name()) : next);
     }
     return ruling
         .claim()
         .filter(any -> me.intent() == Intent.CLAIM || me.intent() == Intent.ORDER)
-        .map(why -> record.claimedBy(me, why, millis.getAsLong(), history.timeline()));
+        .map(why -> record.claimedBy(me, why, millis.getAsLong(), history.timeline()))
+        .map(next -> next.pairedAt(me.place().address(), partner.name()));
   }
 
   private static Exchange exchange(OwnerRule rule) {

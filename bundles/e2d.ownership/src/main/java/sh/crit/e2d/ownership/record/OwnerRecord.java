@@ -39,6 +39,9 @@ import sh.crit.e2d.ownership.node.Participant;
  * @param movedTo the URL of the store that the cluster uses now, if it has left this one; or empty
  * @param usedSinceMove whether a member has served with this store since then, and may have stored
  *     later data here
+ * @param claim orders the claims in the two stores of a pair. It is the time of the claim, but
+ *     above that of the claim before it; 0 if unknown
+ * @param partners the name of the other store that each member uses, by the member's address
  */
 public record OwnerRecord(
     ClusterInstance owner,
@@ -53,7 +56,9 @@ public record OwnerRecord(
     Exchange quorum,
     Map<String, Long> replacedMillis,
     String movedTo,
-    boolean usedSinceMove) {
+    boolean usedSinceMove,
+    long claim,
+    Map<String, String> partners) {
   private static final int KEPT = 32;
 
   /** Why a cluster owns the store. */
@@ -150,6 +155,7 @@ public record OwnerRecord(
     boots = boots == null ? Map.of() : Map.copyOf(boots);
     quorum = quorum == null ? Exchange.NONE : quorum;
     replacedMillis = replacedMillis == null ? Map.of() : Map.copyOf(replacedMillis);
+    partners = partners == null ? Map.of() : Map.copyOf(partners);
     // The URL appears in messages.
     movedTo = movedTo == null ? "" : movedTo.replaceAll("\\p{C}", "?");
   }
@@ -178,7 +184,9 @@ public record OwnerRecord(
                 Exchange.NONE,
                 Map.of(),
                 "",
-                false));
+                false,
+                0,
+                Map.of()));
   }
 
   /** Returns whether the given cluster was replaced, and whether its successor has a backup yet. */
@@ -201,6 +209,7 @@ public record OwnerRecord(
     String movedTo = movedTo();
 
     boolean usedSinceMove = usedSinceMove();
+    Map<String, String> partners = partners();
 
     OwnerRecord build() {
       return new OwnerRecord(
@@ -216,7 +225,9 @@ public record OwnerRecord(
           quorum,
           replacedMillis,
           movedTo,
-          usedSinceMove);
+          usedSinceMove,
+          claim,
+          partners);
     }
   }
 
@@ -314,8 +325,45 @@ public record OwnerRecord(
             Exchange.NONE,
             replacementTimes(next),
             movedTo,
-            usedSinceMove)
+            usedSinceMove,
+            Math.max(now, claim + 1),
+            Map.of())
         .servedAt(participant.place());
+  }
+
+  /** Returns this store's record after a later claim in its partner store is repeated here. */
+  OwnerRecord following(OwnerRecord later, long highest) {
+    return new OwnerRecord(
+        later.owner,
+        later.fingerprints,
+        later.reason,
+        later.millis,
+        highest,
+        owner.isAmong(later.replaced) ? later.replaced : withOwner(later.replaced, later.owner),
+        later.mayReturn,
+        Exchange.NONE,
+        later.boots,
+        Exchange.NONE,
+        later.replacedMillis,
+        movedTo,
+        usedSinceMove,
+        later.claim,
+        partners);
+  }
+
+  /**
+   * Records which other store a member uses, and drops the entries of previous members. Each member
+   * has its own entry, because their configurations may differ.
+   *
+   * @param address empty for a companion
+   * @param partner empty if the member has only this store
+   */
+  OwnerRecord pairedAt(String address, String partner) {
+    Map<String, String> next = new HashMap<>(partners);
+    next.keySet().retainAll(owner.machines().keySet());
+    next.put(address, partner);
+    next.values().removeIf(String::isEmpty);
+    return edit(draft -> draft.partners = next);
   }
 
   /** When a previous owner was replaced, or else the time of the last claim; empty if unknown. */

@@ -225,7 +225,7 @@ record OwnerRule(OwnerRecord record, Participant me) {
     return hasSuccessorServed() ? Ruling.of(Verdict.TAKEN) : unlessAlive(answer, Verdict.TAKEN);
   }
 
-  private boolean isReplaced() {
+  boolean isReplaced() {
     return !hasOwnersData() && record.replaced().stream().anyMatch(this::continues);
   }
 

@@ -2,9 +2,11 @@ package sh.crit.e2d.ownership.start;
 
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import sh.crit.e2d.internal.etcd.process.RestartPermit;
 import sh.crit.e2d.internal.etcd.process.RestartPermit.Answer;
 
@@ -55,6 +57,11 @@ public enum EarlyStart {
     SHARED_DIRECTORY,
 
     REMOTE_STORE;
+
+    /** Returns the evidence of all stores together, which is as weak as any of them. */
+    public static Evidence weakest(Stream<Evidence> ofStores) {
+      return ofStores.min(Comparator.naturalOrder()).orElse(NO_STORE);
+    }
 
     /** Returns the evidence for an unchanged record in this kind of store. */
     public static Evidence of(boolean directory, boolean shared) {

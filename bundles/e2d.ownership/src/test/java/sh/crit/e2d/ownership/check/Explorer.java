@@ -38,8 +38,8 @@ final class Explorer {
   }
 
   /** With a mistake, the search ends at the first violation. */
-  Explorer(int bound, Mistake mistake) {
-    for (Setting setting : Setting.values()) {
+  Explorer(int bound, Mistake mistake, Setting... settings) {
+    for (Setting setting : settings) {
       queue.add(new Reached(setting.create(mistake), new State(new Schedule(null, setting))));
     }
     while (!queue.isEmpty() && (mistake == Mistake.NONE || violations.isEmpty())) {

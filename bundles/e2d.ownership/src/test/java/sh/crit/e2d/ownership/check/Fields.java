@@ -52,10 +52,10 @@ final class Fields {
     if (value instanceof Optional<?> optional && optional.isPresent()) {
       return Optional.of(copy(optional.get(), copies));
     }
-    if (value instanceof Node[] nodes) {
-      Node[] all = new Node[nodes.length];
+    if (value instanceof Object[] array) {
+      Object[] all = array.clone();
       for (int i = 0; i < all.length; i++) {
-        all[i] = (Node) copy(nodes[i], copies);
+        all[i] = copy(array[i], copies);
       }
       return all;
     }

@@ -28,10 +28,10 @@ final class Invariants {
     Truth truth = node.truth;
     require(
         23,
-        !node.wasReplaced() || !node.linked || truth.servedBeside || node.store.lostUnbackedOwner,
+        !node.wasReplaced() || !node.linked() || truth.servedBeside || hasLostOwner(node),
         "replaced data serves without a command");
     for (Node other : node.world.others(node)) {
-      if (other.serves) {
+      if (other.serves && !isSeparate(node) && !isSeparate(other)) {
         Optional<SplitBrainCase> known =
             Stream.of(SplitBrainCase.values())
                 .filter(each -> each.explains(node, other))
@@ -39,31 +39,64 @@ final class Invariants {
         require(1, known.isPresent(), "two clusters serve");
         node.world.cases = Set.of(known.orElseThrow());
         other.truth.servedBeside = true;
-        truth.servedBeside |= node.linked;
+        truth.servedBeside |= node.linked();
       }
     }
     truth.startedMillis = node.world.millis;
-    truth.startedUnlinked = !node.linked;
+    truth.startedUnlinked = !node.linked();
+  }
+
+  static boolean hasLostOwner(Node node) {
+    return Stream.of(node.links).anyMatch(link -> link.store.lostUnbackedOwner);
+  }
+
+  /** Whether the node is for staging, and its data has nothing of production's. */
+  private static boolean isSeparate(Node node) {
+    return node.truth.staging && !node.data.writes().startsWith("a");
+  }
+
+  /** Whether the node is for staging, and has no command to use production's store. */
+  private static boolean isUninvited(Node node, Link link) {
+    return node.truth.staging
+        && link.store == node.world.offSite
+        && !node.truth.ordered
+        && !node.chosen.equals(link.store.url)
+        && link.store
+            .history()
+            .filter(history -> history.cluster().cluster().equals("1"))
+            .isPresent()
+        && !link.owns();
+  }
+
+  static void afterTurn(Node node, Link link, Optional<OwnerRecord> before) {
+    require(
+        23,
+        !isUninvited(node, link) || before.equals(link.store.record) || node.truth.cloned,
+        "staging changes production's record");
   }
 
   /** Notes whom the node has heard, and whom it has replaced. */
-  static void afterAnswer(Node node, Optional<OwnerRecord> read) {
-    Optional<OwnerRecord> record = node.store.record;
-    if (node.data == null && node.answer.orElseThrow().verdict() == Verdict.TAKEN) {
+  static void afterAnswer(Node node, Link link, Optional<OwnerRecord> read) {
+    Optional<OwnerRecord> record = link.store.record;
+    if (node.data == null
+        && link.answer.orElseThrow().verdict() == Verdict.TAKEN
+        && !link.isOfOtherPair()) {
       record.ifPresent(now -> noteAnswer(node, read.orElse(now), now));
     }
-    if (!node.serves || !node.owns() || record.isEmpty()) {
+    if (!node.serves || !link.owns() || record.isEmpty() || (node.truth.replaced && !node.owns())) {
       return;
     }
     node.truth.replaced = false;
-    node.truth.ownedFirst |= node.store == node.world.first;
+    node.truth.ownedFirst |= link.store == node.world.first;
     for (Node other : node.world.others(node)) {
       if (other.data != null
           && (!other.serves || other.truth.startedMillis > record.get().millis())
           && !other.truth.replaced
           && !other.known.isTakenOver()
-          && other.store == node.store
-          && other.instance().isAmong(record.get().replaced())) {
+          && other
+              .linkTo(link.store)
+              .filter(its -> other.instance(its).isAmong(record.get().replaced()))
+              .isPresent()) {
         other.truth.replaced = true;
         other.truth.ordered = false;
         other.truth.replacedMillis = node.world.millis;
@@ -87,7 +120,12 @@ final class Invariants {
   }
 
   static void beforeRestore(Node node, Store.Backup backup) {
-    boolean whole = node.chosen || backup.writes().startsWith(node.world.calledStored);
+    if (node.truth.staging && !backup.writes().startsWith("a")) {
+      return;
+    }
+    require(
+        1, node.linked() || !node.chosen.isEmpty(), "an automatic restore does without a store");
+    boolean whole = !node.chosen.isEmpty() || backup.writes().startsWith(node.world.calledStored);
     boolean moved = node.world.second.has(node.world.calledStored);
     require(
         8,
@@ -98,7 +136,8 @@ final class Invariants {
     boolean mayReturn =
         node.world.others(node).stream()
             .anyMatch(other ->
-                !other.truth.cloned && other.instance().cluster().equals(node.truth.heardOf));
+                !other.truth.cloned
+                    && other.instance(other.links[0]).cluster().equals(node.truth.heardOf));
     require(
         9,
         !heard || !mayReturn || node.truth.ordered,
@@ -106,8 +145,11 @@ final class Invariants {
     node.world.calledStored = backup.writes();
   }
 
-  static void beforeBackup(Node node, TimelineChoice choice) {
-    Optional<Store.Backup> head = node.store.head;
+  static void beforeBackup(Node node, Link link, TimelineChoice choice) {
+    Store store = link.store;
+    Optional<Store.Backup> head = store.head;
+    require(
+        23, !isUninvited(node, link) || node.truth.cloned, "staging writes to production's store");
     if (choice == TimelineChoice.CONTINUES) {
       require(
           3,
@@ -118,20 +160,25 @@ final class Invariants {
       Node author = node.world.node(head.get().source().address());
       boolean lives =
           author != node
-              && author.store == node.store
-              && author.hasBeenReachable()
+              && author.hasBeenReachable(store)
               && author.owns()
               && node.world.millis - author.truth.startedMillis
                   > StoreOwnership.TIME_TO_ANSWER.toMillis();
       require(
           23,
-          !lives || !node.store.conditional || node.store.lostUnbackedOwner,
+          !lives || !store.conditional || store.lostUnbackedOwner,
           "a cluster displaces the backups of a living owner");
     }
+    // A replaced cluster may go on in the store that its successor lacks.
     // Only the owner of the first store can mark it, and the mark needs a conditional write.
     boolean unmarkable =
-        node.store != node.world.first && (!node.world.first.conditional || !node.truth.ownedFirst);
-    if (choice == TimelineChoice.DIVERGED ? node.owns() && !node.truth.cloned : !unmarkable) {
+        node.truth.staging
+            || (node.isPaired() && node.truth.replaced)
+            || (store == node.world.second
+                && (!node.world.first.conditional || !node.truth.ownedFirst));
+    if (choice == TimelineChoice.DIVERGED
+        ? link.owns() && !node.truth.cloned && !node.truth.staging
+        : !unmarkable) {
       node.world.calledStored = node.data.writes();
     }
   }
@@ -152,25 +199,43 @@ final class Invariants {
     List<Node> others = node.world.others(node);
     if (node.data == null) {
       boolean ownerLives =
-          others.stream().anyMatch(other -> other.data != null && other.runs && other.linked);
+          others.stream()
+              .anyMatch(other ->
+                  other.data != null
+                      && other.runs
+                      && Stream.of(other.links).anyMatch(link -> link.up));
       boolean mayWait =
-          !node.linked
+          !node.linked()
               || !truth.heardOf.isEmpty()
               || node.awaitsChoice()
               || node.answer.flatMap(Ownership::rival).isPresent();
       require(7, ownerLives || mayWait, "a lost cluster is not restored");
     } else if (!node.serves) {
       require(9, truth.replaced, "a cluster with its data does not start");
-    } else if (node.linked) {
-      require(9, node.store.has(node.data.writes()), "a serving cluster is not backed up");
+    } else {
+      for (Link link : node.links) {
+        require(
+            9,
+            !link.up
+                || link.store.has(node.data.writes())
+                || (link != node.links[0] && link.isOfOtherPair()),
+            "a serving cluster is not backed up");
+      }
       boolean answers =
-          others.stream()
-              .anyMatch(
-                  other -> other.hasBeenReachable() && other.owns() && other.store == node.store);
+          Stream.of(node.links)
+              .anyMatch(link ->
+                  others.stream()
+                      .anyMatch(other ->
+                          other.hasBeenReachable(link.store)
+                              && other.linkTo(link.store).orElseThrow().owns()));
       boolean late = truth.startedMillis - truth.replacedMillis > (answers ? 0 : TEN_MINUTES);
       require(
           23,
-          !truth.replaced || !late || truth.servedBeside || node.store.lostRecord,
+          !truth.replaced
+              || !late
+              || truth.servedBeside
+              || !node.linked()
+              || Stream.of(node.links).anyMatch(link -> link.store.lostRecord),
           "replaced data goes on serving");
     }
   }

@@ -1,6 +1,7 @@
 package sh.crit.e2d.ownership.check;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import sh.crit.e2d.ownership.history.HistoryRelation;
 import sh.crit.e2d.ownership.history.HistoryRule;
 import sh.crit.e2d.ownership.history.HistoryRule.Head;
 import sh.crit.e2d.ownership.history.HistoryRule.Identity;
+import sh.crit.e2d.ownership.history.PairChoice;
 import sh.crit.e2d.ownership.history.TimelineChoice;
 import sh.crit.e2d.ownership.node.HomeMachine;
 import sh.crit.e2d.ownership.node.MemberStates;
@@ -29,6 +31,8 @@ import sh.crit.e2d.ownership.node.Participant.Intent;
 import sh.crit.e2d.ownership.record.OwnerBookmark;
 import sh.crit.e2d.ownership.record.OwnerProtocol;
 import sh.crit.e2d.ownership.record.OwnerRecord;
+import sh.crit.e2d.ownership.record.PairVerdict;
+import sh.crit.e2d.ownership.record.Partner;
 import sh.crit.e2d.ownership.start.EarlyStart;
 import sh.crit.e2d.ownership.start.StartVerdict;
 
@@ -41,11 +45,13 @@ final class Node {
 
   final World world;
   final String name;
-  Store store;
+
+  /** The first store, and perhaps a second. */
+  Link[] links;
+
   Truth truth = new Truth();
   boolean gone;
   boolean on;
-  boolean linked = true;
 
   /** Whether e2d runs. */
   boolean runs;
@@ -59,20 +65,17 @@ final class Node {
   Data data;
   Disk oldDisk;
   NodeOwnership known = NodeOwnership.NONE;
-  Optional<OwnerRecord> bookmark = Optional.empty();
-  Identity identity = Identity.PENDING;
-
-  boolean backedUp;
 
   /** The machine on which the node last owned the first store, until it has marked that store. */
   Optional<HomeMachine> ownedFirst = Optional.empty();
 
   // The process.
-  OwnerProtocol protocol;
   Optional<Ownership> answer = Optional.empty();
   StartVerdict verdict = StartVerdict.PROCEED;
   boolean probes;
-  boolean chosen;
+
+  /** The URL of the store from which the operator has chosen a backup; or empty. */
+  String chosen = "";
 
   /**
    * @param writes one letter per write
@@ -88,8 +91,8 @@ final class Node {
   record Disk(
       Data data,
       NodeOwnership known,
-      Optional<OwnerRecord> bookmark,
-      Identity identity,
+      List<Optional<OwnerRecord>> bookmarks,
+      List<Identity> identities,
       Optional<HomeMachine> ownedFirst) {}
 
   /** A clock of the protocol. It is no lambda, so that a copy of a world has its own. */
@@ -111,7 +114,34 @@ final class Node {
   Node(World world, String name) {
     this.world = world;
     this.name = name;
-    this.store = world == null ? null : world.first;
+  }
+
+  void configure(List<Store> stores) {
+    links = stores.stream().map(Link::new).toArray(Link[]::new);
+  }
+
+  Store store() {
+    return links[0].store;
+  }
+
+  boolean isPaired() {
+    return links.length == 2;
+  }
+
+  /** Whether the node reaches all its stores. */
+  boolean linked() {
+    return Stream.of(links).allMatch(link -> link.up);
+  }
+
+  Optional<Link> linkTo(Store store) {
+    return Stream.of(links).filter(link -> link.store == store).findFirst();
+  }
+
+  private Partner partner(Link link) {
+    Link other = links[link == links[0] ? links.length - 1 : 0];
+    return other == link
+        ? Partner.NONE
+        : new Partner(other.store.url, other == links[0], other.protocol.seen());
   }
 
   void bootstrap(List<String> members) {
@@ -119,38 +149,55 @@ final class Node {
     minority = !name.equals("a");
     inspect();
     oldDisk = minority ? null : disk();
-    boot(true);
+    boot(-1);
   }
 
   private Disk disk() {
-    return new Disk(data, known.saved(), bookmark, identity, ownedFirst);
+    return new Disk(
+        data,
+        known.saved(),
+        Stream.of(links).map(link -> link.bookmark).toList(),
+        Stream.of(links).map(link -> link.identity).toList(),
+        ownedFirst);
   }
 
   private void bootWith(Disk disk) {
     powerOff();
     data = disk.data();
     known = disk.known();
-    bookmark = disk.bookmark();
-    identity = disk.identity();
+    for (int i = 0; i < links.length; i++) {
+      links[i].bookmark = disk.bookmarks().get(i);
+      links[i].identity = disk.identities().get(i);
+    }
     ownedFirst = disk.ownedFirst();
     minority = false;
     oldDisk = null;
-    store = world.first;
-    boot(true);
+    links[0].store = world.isPaired() ? store() : world.first;
+    boot(-1);
   }
 
   void undergo(Action action) {
     switch (action) {
       case POWER_OFF -> powerOff();
-      case POWER_ON, BOOT_WITHOUT_STORE -> boot(action == Action.POWER_ON);
-      case CUT_OFF_STORE, RECONNECT -> linked = action == Action.RECONNECT;
+      case POWER_ON -> boot(-1);
+      case BOOT_WITHOUT_STORE -> boot(0);
+      case BOOT_WITHOUT_SECONDARY -> boot(1);
+      case CUT_OFF_STORE -> cutOff(links[0]);
+      case CUT_OFF_SECONDARY -> cutOff(links[1]);
+      case RECONNECT -> Stream.of(links).forEach(link -> link.up = true);
+      case LOSE_FIRST_STORE -> world.loseFirstStore();
+      case BOOTSTRAP_NEW -> {
+        data = new Data(++world.lastClusterId, 1, List.of(name), "", List.of());
+        inspect();
+        serve();
+      }
       case KILL_E2D -> runs = false;
       case REVERT_DISK -> {
         truth.reverted = true;
         bootWith(oldDisk);
       }
       case CLONE_PRODUCTION -> {
-        truth = new Truth();
+        renewTruth();
         truth.cloned = true;
         truth.servedBeside = world.production().truth.servedBeside;
         truth.replaced = world.production().truth.replaced;
@@ -159,10 +206,11 @@ final class Node {
       }
       case WIPE, TERMINATE -> lose(action == Action.TERMINATE);
       case CHANGE_STORE -> changeStore();
-      case LOSE_RECORD -> store.loseRecord();
-      case IGNORE_CONDITIONAL_WRITES -> store.conditional = false;
+      case LOSE_RECORD -> links[links.length - 1].store.loseRecord();
+      case IGNORE_CONDITIONAL_WRITES -> store().conditional = false;
       case TAKEOVER, REPLACE_NEWER -> takeOver();
-      case CHOOSE_BACKUP -> chosen = true;
+      case CHOOSE_BACKUP -> chosen = store().url;
+      case CHOOSE_SECONDARY -> chosen = links[1].store.url;
       case RECOVER -> {
         probes = true;
         truth.askedMillis = world.millis;
@@ -170,14 +218,36 @@ final class Node {
     }
   }
 
+  /** With two stores, a write follows, so that they differ. */
+  private void cutOff(Link link) {
+    link.up = false;
+    if (isPaired() && serves) {
+      write();
+    }
+  }
+
+  private void renewTruth() {
+    boolean staging = truth.staging;
+    truth = new Truth();
+    truth.staging = staging;
+  }
+
   private void lose(boolean machine) {
     // A command still counts while the record has its claim.
     boolean ordered =
-        truth.ordered && store.record.filter(r -> r.owner().cluster().isEmpty()).isPresent();
-    truth = new Truth();
+        truth.ordered
+            && Stream.of(links)
+                .flatMap(link -> link.store.record.stream())
+                .anyMatch(r -> r.owner().cluster().isEmpty());
+    renewTruth();
     truth.ordered = ordered;
     bootWith(
-        new Disk(null, NodeOwnership.NONE, Optional.empty(), Identity.PENDING, Optional.empty()));
+        new Disk(
+            null,
+            NodeOwnership.NONE,
+            Collections.nCopies(2, Optional.empty()),
+            Collections.nCopies(2, Identity.PENDING),
+            Optional.empty()));
     if (machine) {
       powerOff();
       gone = true;
@@ -185,40 +255,54 @@ final class Node {
   }
 
   private void changeStore() {
-    store = world.second;
+    links[0].store = world.second;
     truth.ownedFirst &= !truth.replaced;
     truth.replaced = false;
-    identity = Identity.PENDING;
-    bookmark = Optional.empty();
+    links[0].identity = Identity.PENDING;
+    links[0].bookmark = Optional.empty();
     startProcess();
     inspect();
     write();
   }
 
   private void powerOff() {
-    on = runs = serves = probes = chosen = false;
-    linked = true;
+    on = runs = serves = probes = false;
+    chosen = "";
     known = known.saved();
-    identity = identity == Identity.CLONE ? identity : Identity.PENDING;
-    protocol = null;
     answer = Optional.empty();
     verdict = StartVerdict.PROCEED;
-    truth.unreachableFor = 0;
+    for (Link link : links) {
+      link.up = true;
+      link.identity = link.identity == Identity.CLONE ? link.identity : Identity.PENDING;
+      link.protocol = null;
+      link.answer = Optional.empty();
+      link.unreachableFor = 0;
+    }
   }
 
   private void startProcess() {
-    protocol = new OwnerProtocol(new Clock(world, false), new Clock(world, true));
     answer = Optional.empty();
+    for (Link link : links) {
+      link.protocol = new OwnerProtocol(new Clock(world, false), new Clock(world, true));
+      link.answer = Optional.empty();
+    }
   }
 
-  private void boot(boolean withStore) {
+  /** Boots without the store with the given index. */
+  private void boot(int without) {
     on = runs = true;
-    linked = withStore;
+    for (int i = 0; i < links.length; i++) {
+      links[i].up = i != without;
+    }
     startProcess();
     boolean unchanged =
-        linked
-            && bookmark.isPresent()
-            && (bookmark.equals(store.record) || world.mistake == Mistake.SKIPS_COMPARISON);
+        Stream.of(links)
+            .limit(world.mistake == Mistake.STARTS_ON_ONE_RECORD ? 1 : 2)
+            .allMatch(link ->
+                link.up
+                    && link.bookmark.isPresent()
+                    && (link.bookmark.equals(link.store.record)
+                        || world.mistake == Mistake.SKIPS_COMPARISON));
     EarlyStart.Evidence evidence =
         unchanged ? EarlyStart.Evidence.REMOTE_STORE : EarlyStart.Evidence.NONE;
     if (EarlyStart.decide(List.of(), Duration.ZERO, () -> evidence, () -> true).starts()) {
@@ -226,7 +310,7 @@ final class Node {
       known = known.next(new NodeEvent.StartedEarly());
     }
     // The backup bundle deletes the bookmark when it starts.
-    bookmark = Optional.empty();
+    Stream.of(links).forEach(link -> link.bookmark = Optional.empty());
   }
 
   private void takeOver() {
@@ -241,50 +325,102 @@ final class Node {
         node.truth.replaced = false;
       }
     }
-    HistoryRelation before = relation();
-    Optional<Ownership> result = turn(participant().with(Intent.ORDER), store.record);
+    for (Link link : links) {
+      HistoryRelation before = relation(link);
+      Participant me = participant(link).with(Intent.ORDER);
+      Optional<Ownership> result = turn(link, me, link.store.record);
+      if (serves && link.up) {
+        note(link, me, result);
+        backUp(link, before, true);
+      }
+    }
     if (serves) {
-      identity = HistoryRule.identity(identity, result.orElseThrow(), true);
-      answer = result;
-      backUp(before, true);
+      answer = combined(Stream.of(links).map(link -> link.answer).toList(), Intent.ORDER);
     } else {
       known = known.next(new NodeEvent.Ordered());
     }
   }
 
-  /** Runs one turn of the protocol, and one round of the engine. */
-  void tick(Optional<OwnerRecord> read) {
-    truth.unreachableFor = serves && !(runs && linked) ? 2 : Math.max(0, truth.unreachableFor - 1);
+  private void note(Link link, Participant me, Optional<Ownership> result) {
+    link.answer = result;
+    result.ifPresent(found ->
+        link.identity =
+            isPaired()
+                ? HistoryRule.identityInPair(link.identity, found, me)
+                : HistoryRule.identity(link.identity, found, serves));
+  }
+
+  private Optional<Ownership> combined(List<Optional<Ownership>> answers, Intent intent) {
+    return !isPaired() || world.mistake == Mistake.HEEDS_ONE_STORE
+        ? answers.getFirst()
+        : PairVerdict.of(participant(links[0]).with(intent), answers.get(0), answers.get(1));
+  }
+
+  /** Runs one turn of the protocol in a store. */
+  private void tick(Link link, Optional<OwnerRecord> read) {
+    Participant me = participant(link);
+    Optional<OwnerRecord> before = link.store.record;
+    note(link, me, turn(link, me, read));
+    if (link.answer.isPresent()) {
+      link.bookmark =
+          read.filter(r -> read.equals(link.store.record) && OwnerBookmark.fits(r, me))
+              .or(() -> link.bookmark)
+              .filter(_ -> link.owns());
+      Invariants.afterTurn(this, link, before);
+    }
+  }
+
+  /**
+   * Runs one turn of the protocol in each store, and one round of the engine.
+   *
+   * @param stale what the node reads first in each store; empty for the current records
+   */
+  void tick(List<Optional<OwnerRecord>> stale) {
+    for (Link link : links) {
+      link.unreachableFor = serves && !(runs && link.up) ? 2 : Math.max(0, link.unreachableFor - 1);
+    }
     if (!runs) {
       return;
     }
     inspect();
-    Participant me = participant();
-    boolean owned = answer.filter(Ownership::isOwner).isPresent();
-    answer = turn(me, read);
-    if (answer.isPresent()) {
-      known = known.next(new NodeEvent.Answered(answer.get(), owned));
-      identity = HistoryRule.identity(identity, answer.get(), serves);
-      bookmark =
-          read.filter(r -> read.equals(store.record) && OwnerBookmark.fits(r, me))
-              .or(() -> bookmark)
-              .filter(_ -> owns());
-      Invariants.afterAnswer(this, read);
+    Participant me = participant(links[0]);
+    boolean owned = owns();
+    List<Optional<OwnerRecord>> read = stale.isEmpty() ? records() : stale;
+    for (int i = 0; i < links.length; i++) {
+      int next = stale.isEmpty() ? i : links.length - 1 - i;
+      tick(links[next], read.get(next));
+    }
+    answer = combined(Stream.of(links).map(link -> link.answer).toList(), me.intent());
+    answer.ifPresent(found -> known = known.next(new NodeEvent.Answered(found, owned)));
+    for (int i = 0; i < links.length; i++) {
+      if (links[i].answer.isPresent()) {
+        Invariants.afterAnswer(this, links[i], read.get(i));
+      }
     }
     known = known.next(new NodeEvent.Gossiped(members(), answer));
     if (serves && answer.isPresent()) {
       known = known.next(new NodeEvent.Served(me.place().machine(), Set.of(), answer.get()));
     }
     act(known.overriding().or(() -> answer));
-    if (serves && store == world.first && owns()) {
+    markPreviousStore(me);
+  }
+
+  List<Optional<OwnerRecord>> records() {
+    return Stream.of(links).map(link -> link.store.record).toList();
+  }
+
+  private void markPreviousStore(Participant me) {
+    if (serves && store() == world.first && owns()) {
       ownedFirst = Optional.of(me.place().machine());
-    } else if (linked
-        && store == world.second
-        && store.head.isPresent()
+    } else if (linked()
+        && !world.isPaired()
+        && store() == world.second
+        && store().head.isPresent()
         && me.hasLeft(world.first.url)) {
       Store old = world.first;
       OwnerRecord record = OwnerRecord.inForce(old.record, old.history().orElseThrow());
-      old.record = ownedFirst.flatMap(at -> record.leftBy(me, at, store.url)).or(() -> old.record);
+      old.record =
+          ownedFirst.flatMap(at -> record.leftBy(me, at, store().url)).or(() -> old.record);
       ownedFirst = Optional.empty();
     }
   }
@@ -293,20 +429,27 @@ final class Node {
     known =
         known.next(
             new NodeEvent.Inspected(
-                store.url, data == null ? 0 : data.cluster(), HomeMachine.of(name, name)));
+                store().url, data == null ? 0 : data.cluster(), HomeMachine.of(name, name)));
   }
 
-  private Optional<Ownership> turn(Participant me, Optional<OwnerRecord> read) {
+  private Optional<Ownership> turn(Link link, Participant me, Optional<OwnerRecord> read) {
+    boolean mute = world.mistake == Mistake.NEVER_ANSWERS && link.owns();
+    Partner partner = world.mistake == Mistake.IGNORES_PARTNER ? Partner.NONE : partner(link);
     try {
-      boolean mute = world.mistake == Mistake.NEVER_ANSWERS && owns();
-      return linked ? Optional.of(protocol.turn(store.open(read, mute), me)) : Optional.empty();
+      return Optional.of(link.protocol.turn(link.store.open(read, mute, link.up), me, partner));
     } catch (E2dException e) {
-      throw new AssertionError("a turn fails although the store works", e);
+      if (link.up) {
+        throw new AssertionError("a turn fails although the store works", e);
+      }
+      return Optional.empty();
     }
   }
 
   private void act(Optional<Ownership> ownership) {
-    verdict = ownership.map(StartVerdict::of).orElse(StartVerdict.PROCEED);
+    // Empty nodes that cannot read the owner keep asking for it.
+    StartVerdict unanswered =
+        data == null && isPaired() ? StartVerdict.AWAIT_OWNER : StartVerdict.PROCEED;
+    verdict = ownership.map(StartVerdict::of).orElse(unanswered);
     if (data == null) {
       restore();
     } else if (probes) {
@@ -316,34 +459,71 @@ final class Node {
     } else if (serves && verdict == StartVerdict.STOP) {
       Invariants.beforeStop(this);
       serves = false;
-    } else if (serves
-        && linked
-        && verdict != StartVerdict.AWAIT_OWNER
-        && !store.has(data.writes())) {
-      backUp(relation(), false);
+    } else if (serves) {
+      for (Link link : links) {
+        boolean asks = link.answer.filter(found -> found.verdict() == Verdict.ASKING).isPresent();
+        if (link.up && !asks && !link.isOfOtherPair() && !link.store.has(data.writes())) {
+          backUp(link, relation(link), false);
+        }
+      }
     }
   }
 
+  private PairChoice.Stock stock(Link link) {
+    Store store = link.store;
+    if (!link.up || store.head.isEmpty()) {
+      return link.up ? PairChoice.Lack.EMPTY : PairChoice.Lack.FAILS;
+    }
+    Store.Backup head = store.head.get();
+    OwnerRecord record = OwnerRecord.inForce(store.record, head.history());
+    return new PairChoice.Latest(
+        head.history().cluster(),
+        head.history().ancestors(),
+        head.writes().length(),
+        head.millis(),
+        head.millis(),
+        store.hasLaterData() || !record.movedTo().isEmpty() || !partner(link).isNamedIn(record));
+  }
+
+  /** Returns the store from which the node restores. */
+  private Optional<Link> source() {
+    if (!chosen.isEmpty()) {
+      return Stream.of(links).filter(link -> link.store.url.equals(chosen)).findFirst();
+    }
+    boolean alone = !isPaired() || world.mistake == Mistake.RESTORES_FROM_FIRST_STORE;
+    return switch (PairChoice.of(
+        stock(links[0]), alone ? PairChoice.Lack.EMPTY : stock(links[1]))) {
+      case FIRST -> Optional.of(links[0]);
+      case SECOND -> Optional.of(links[1]);
+      case NOTHING, UNUSABLE, DOUBTED, DIFFERENT -> Optional.empty();
+    };
+  }
+
   boolean awaitsChoice() {
-    return !chosen
-        && (store.hasLaterData() || store.record.filter(r -> !r.movedTo().isEmpty()).isPresent());
+    return source().isEmpty() && (isPaired() || linked());
+  }
+
+  boolean mayChoose(int store) {
+    return data == null && awaitsChoice() && links[store].up && links[store].store.head.isPresent();
   }
 
   private void restore() {
     boolean claimed =
-        verdict == StartVerdict.PROCEED
+        (verdict == StartVerdict.PROCEED && (answer.isPresent() || known.isTakenOver()))
             || (verdict == StartVerdict.CLAIM && world.mistake == Mistake.RESTORES_WITHOUT_CLAIM);
+    Optional<Store.Backup> state =
+        source().filter(link -> link.up).flatMap(link -> link.store.head);
     if (awaitsChoice()) {
       verdict = StartVerdict.PROCEED;
-    } else if (linked && claimed) {
-      Store.Backup backup = store.head.orElseThrow();
+    } else if (state.isPresent() && claimed) {
+      Store.Backup backup = state.get();
       Invariants.beforeRestore(this, backup);
       List<ClusterInstance> ancestors =
           Stream.concat(
                   Stream.of(backup.history().cluster()), backup.history().ancestors().stream())
               .map(ancestor -> ClusterInstance.of(HexId.parse(ancestor.cluster()), 0, ""))
               .toList();
-      backedUp = false;
+      Stream.of(links).forEach(link -> link.backedUp = false);
       data = new Data(++world.lastClusterId, 1, List.of(name), backup.writes(), ancestors);
       inspect();
       serve();
@@ -352,7 +532,8 @@ final class Node {
 
   private void recover() {
     Optional<Verdict> others =
-        turn(participant().with(Intent.PROBE), store.record).map(Ownership::verdict);
+        turn(links[0], participant(links[0]).with(Intent.PROBE), store().record)
+            .map(Ownership::verdict);
     probes = others.equals(Optional.of(Verdict.ASKING));
     if (!probes && !others.equals(Optional.of(Verdict.TAKEN)) && verdict == StartVerdict.PROCEED) {
       minority = false;
@@ -392,14 +573,15 @@ final class Node {
             data.restoredFrom());
   }
 
-  private void backUp(HistoryRelation before, boolean ordered) {
-    HistoryRelation after = relation();
-    TimelineChoice choice = TimelineChoice.of(head(), before, after, owns(), ordered);
+  private void backUp(Link link, HistoryRelation before, boolean ordered) {
+    Store store = link.store;
+    HistoryRelation after = relation(link);
+    TimelineChoice choice = TimelineChoice.of(head(link), before, after, link.owns(), ordered);
     boolean begins = choice == TimelineChoice.BEGINS || choice == TimelineChoice.FORKS;
     List<ClusterInstance> ancestors =
         begins
             ? (ordered ? List.of() : data.restoredFrom())
-            : store.history().orElseThrow().ancestors();
+            : store.history().map(OwnerRecord.History::ancestors).orElse(List.of());
     OwnerRecord.History history =
         new OwnerRecord.History(
             ClusterInstance.of(data.cluster(), data.term(), ""),
@@ -411,8 +593,8 @@ final class Node {
             data.writes(),
             new DivergedSource(name, name, after.is(HistoryRelation.Reason.ROLLED_BACK)),
             world.millis);
-    Invariants.beforeBackup(this, choice);
-    backedUp = true;
+    Invariants.beforeBackup(this, link, choice);
+    link.backedUp = true;
     if (choice == TimelineChoice.DIVERGED) {
       store.addDiverged(backup);
     } else {
@@ -420,18 +602,20 @@ final class Node {
     }
   }
 
-  private Head head() {
-    return Head.of(store.history().map(OwnerRecord.History::cluster), instance());
+  private Head head(Link link) {
+    return Head.of(link.store.history().map(OwnerRecord.History::cluster), instance(link));
   }
 
-  private HistoryRelation relation() {
+  private HistoryRelation relation(Link link) {
     boolean contradicts =
-        head() == Head.SAME_ID
+        head(link) == Head.SAME_ID
             && world.mistake != Mistake.OVERLOOKS_ROLLBACK
             && !minority
-            && !data.writes().startsWith(store.head.orElseThrow().writes());
+            && !data.writes().startsWith(link.store.head.orElseThrow().writes());
     return HistoryRule.decide(
-        identity, head(), contradicts ? Set.of(HistoryRule.Evidence.CONTRADICTS_STORE) : Set.of());
+        link.identity,
+        head(link),
+        contradicts ? Set.of(HistoryRule.Evidence.CONTRADICTS_STORE) : Set.of());
   }
 
   /**
@@ -451,12 +635,17 @@ final class Node {
   }
 
   boolean isApart() {
-    return answer.isPresent() && !(owns() && relation() instanceof HistoryRelation.Continues);
+    return Stream.of(links)
+        .anyMatch(link ->
+            link.answer.isPresent()
+                && !(link.owns() && relation(link) instanceof HistoryRelation.Continues));
   }
 
-  /** Whether the node has served and been able to answer for the last ticks. */
-  boolean hasBeenReachable() {
-    return serves && runs && linked && truth.unreachableFor == 0;
+  /** Whether the node has served and been able to answer in a store for the last ticks. */
+  boolean hasBeenReachable(Store store) {
+    return serves
+        && runs
+        && linkTo(store).filter(link -> link.up && link.unreachableFor == 0).isPresent();
   }
 
   private MemberStates members() {
@@ -469,16 +658,18 @@ final class Node {
     return members.stream().collect(Collectors.toMap(member -> member, member -> member));
   }
 
-  ClusterInstance instance() {
+  ClusterInstance instance(Link link) {
     ClusterInstance cluster =
         data == null
             ? ClusterInstance.of(0, 0, "")
             : ClusterInstance.of(data.cluster(), data.term(), "");
-    return cluster.on(machines()).leaving(identity == Identity.CLONE ? store.timeline() : 0);
+    return cluster
+        .on(machines())
+        .leaving(link.identity == Identity.CLONE ? link.store.timeline() : 0);
   }
 
-  private Participant participant() {
-    ClusterInstance instance = instance();
+  private Participant participant(Link link) {
+    ClusterInstance instance = instance(link);
     Set<String> terminated =
         Stream.of(world.nodes)
             .filter(node -> node.gone)
@@ -502,7 +693,12 @@ final class Node {
             members(),
             verdict);
     boolean restored =
-        serves && !data.restoredFrom().isEmpty() && head() == Head.OTHER_ID && !backedUp;
-    return me.with(me.past().withRestore(restored, restored, ""));
+        serves && !data.restoredFrom().isEmpty() && head(link) == Head.OTHER_ID && !link.backedUp;
+    Optional<String> cluster =
+        source()
+            .filter(_ -> data == null && !chosen.isEmpty())
+            .flatMap(from -> from.store.history())
+            .map(history -> history.cluster().cluster());
+    return me.with(me.past().withRestore(restored, restored, "").withChosen(cluster));
   }
 }

@@ -14,16 +14,21 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The exhaustive check of the module. {@code -De2d.ownership.faults=N} raises its bound. */
 class OwnershipCheckTest {
   private static final int BOUND = Integer.getInteger("e2d.ownership.faults", 2);
 
-  @Test
-  void noScheduleBreaksAnInvariant() {
-    Explorer explorer = new Explorer(BOUND, Mistake.NONE);
+  /** The settings with two stores have many more states, and begin after their first faults. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void noScheduleBreaksAnInvariant(boolean twoStores) {
+    int bound = twoStores ? BOUND - 1 : BOUND;
+    Explorer explorer = new Explorer(bound, Mistake.NONE, Setting.with(twoStores));
+
     System.out.printf(
-        "ownership check: %d states with up to %d faults and commands%n", explorer.states(), BOUND);
+        "ownership check: %d states with up to %d faults and commands%n", explorer.states(), bound);
     assertEquals(
         "",
         explorer.violations.entrySet().stream()
@@ -34,8 +39,11 @@ class OwnershipCheckTest {
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
   void catchesAMistake(Mistake mistake) {
+    Setting[] settings = Setting.with(mistake.needsTwoStores());
+
     assertTrue(
-        IntStream.of(1, 2).anyMatch(bound -> !new Explorer(bound, mistake).violations.isEmpty()));
+        IntStream.of(1, 2)
+            .anyMatch(bound -> !new Explorer(bound, mistake, settings).violations.isEmpty()));
   }
 
   @ParameterizedTest

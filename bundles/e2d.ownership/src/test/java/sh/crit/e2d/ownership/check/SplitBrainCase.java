@@ -1,5 +1,7 @@
 package sh.crit.e2d.ownership.check;
 
+import java.util.stream.Stream;
+
 /**
  * The cases in which two clusters serve, and which no protocol can prevent. Any other split brain
  * fails the check. Each case has its title in the manual, and a schedule that leads to it.
@@ -52,18 +54,23 @@ enum SplitBrainCase {
     return switch (this) {
       case CLONE -> starting.truth.cloned || serving.truth.cloned;
       case COMMAND -> starting.truth.ordered;
-      case OTHER_STORE -> starting.store != serving.store;
+      case OTHER_STORE ->
+          Stream.of(starting.links).allMatch(link -> serving.linkTo(link.store).isEmpty());
       // A claim that was made in such a moment stays valid.
       case CANNOT_ANSWER ->
-          !serving.hasBeenReachable() || (serving.truth.servedBeside && !serving.owns());
-      case STARTS_WITHOUT_STORE -> !starting.linked || serving.truth.startedUnlinked;
+          Stream.of(starting.links)
+                  .noneMatch(link ->
+                      (link.up || starting.chosen.isEmpty())
+                          && serving.hasBeenReachable(link.store))
+              || (serving.truth.servedBeside && !serving.owns());
+      case STARTS_WITHOUT_STORE -> !starting.linked() || serving.truth.startedUnlinked;
       case RESTART -> starting.truth.servedBeside;
       case OLD_MEMBERS ->
           (serving.truth.recovered && !starting.wasReplaced())
               || (starting.truth.recovered
                   && serving.truth.startedMillis > starting.truth.askedMillis);
-      case LOST_RECORD -> starting.store.lostUnbackedOwner;
-      case UNCONDITIONAL_WRITES -> !starting.store.conditional;
+      case LOST_RECORD -> Invariants.hasLostOwner(starting);
+      case UNCONDITIONAL_WRITES -> !starting.store().conditional;
     };
   }
 }

@@ -66,13 +66,16 @@ final class Store {
   }
 
   /** Opens the record for a node whose first read returns {@code first}, which may be stale. */
-  OwnerProtocol.Ledger open(Optional<OwnerRecord> first, boolean dropsWrites) {
+  OwnerProtocol.Ledger open(Optional<OwnerRecord> first, boolean dropsWrites, boolean reachable) {
     return new OwnerProtocol.Ledger() {
       private Optional<OwnerRecord> read = first;
       private boolean stale = true;
 
       @Override
-      public Optional<OwnerRecord> read() {
+      public Optional<OwnerRecord> read() throws E2dException {
+        if (!reachable) {
+          throw new E2dException(ErrorCode.UNREACHABLE, "check", url, "is down");
+        }
         read = stale ? first : record;
         stale = false;
         return read;

@@ -34,6 +34,6 @@ final class Truth {
   /** The last cluster of which the record has listed a machine that this node discovers. */
   String discovered = "";
 
-  /** How many more ticks must pass until another node can have seen this one answer again. */
-  int unreachableFor;
+  /** Whether this is a separate cluster, whose configuration has kept production's second store. */
+  boolean staging;
 }

@@ -3,6 +3,7 @@ package sh.crit.e2d.ownership.check;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -16,6 +17,10 @@ final class World {
   Node[] nodes;
   Store first = new Store();
   Store second = new Store();
+
+  /** The second store of the nodes that have two. */
+  Store offSite = new Store();
+
   Mistake mistake = Mistake.NONE;
   long nanos = StateKey.FIRST_NANOS;
   long millis = StateKey.FIRST_MILLIS;
@@ -28,13 +33,45 @@ final class World {
 
   Set<SplitBrainCase> cases = Set.of();
 
-  World with(String third) {
+  /**
+   * @param stores the URLs of the stores of production and the third machine
+   * @param ofB those of machine b
+   */
+  World with(String third, String stores, String ofB) {
     first.url = "first";
     second.url = "second";
+    offSite.url = "offSite";
     nodes = Stream.of("a", "b", third).map(name -> new Node(this, name)).toArray(Node[]::new);
+    for (Node node : nodes) {
+      node.configure(
+          Stream.of((node.name.equals("b") ? ofB : stores).split(" ", -1))
+              .map(this::store)
+              .toList());
+    }
+    node("b").truth.staging = node("b").store() == second;
     List<String> members = third.equals("m") ? List.of("a", "m") : List.of("a");
     members.forEach(name -> node(name).bootstrap(members));
     return this;
+  }
+
+  private Store store(String url) {
+    return Stream.of(first, second, offSite)
+        .filter(store -> store.url.equals(url))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  boolean isPaired() {
+    return production().isPaired();
+  }
+
+  /** What only the first store had is lost with it. */
+  void loseFirstStore() {
+    first.record = Optional.empty();
+    first.head = Optional.empty();
+    first.diverged = Map.of();
+    first.lostRecord = true;
+    calledStored = offSite.head.map(Store.Backup::writes).orElse("");
   }
 
   Node production() {
@@ -52,7 +89,10 @@ final class World {
   /** Returns the steps that are possible within the given number of faults. */
   List<Step> steps(int bound) {
     List<Step> steps = new ArrayList<>(List.of(Step.Time.TICK));
-    if (Stream.of(nodes).filter(node -> node.runs && node.linked).count() > 1) {
+    if (Stream.of(nodes)
+            .filter(node -> node.runs && Stream.of(node.links).anyMatch(link -> link.up))
+            .count()
+        > 1) {
       steps.add(Step.Time.RACE);
     }
     if (faults < bound) {
@@ -88,10 +128,10 @@ final class World {
   private void tick(boolean races) {
     nanos += TICK.toNanos();
     millis += TICK.toMillis();
-    List<Optional<OwnerRecord>> before = Stream.of(nodes).map(node -> node.store.record).toList();
+    List<List<Optional<OwnerRecord>>> before = Stream.of(nodes).map(Node::records).toList();
     for (int i = 0; i < nodes.length; i++) {
       int next = races ? nodes.length - 1 - i : i;
-      nodes[next].tick(races ? before.get(next) : nodes[next].store.record);
+      nodes[next].tick(races ? before.get(next) : List.of());
     }
   }
 }

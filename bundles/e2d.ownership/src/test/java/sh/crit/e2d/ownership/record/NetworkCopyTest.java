@@ -33,7 +33,9 @@ class NetworkCopyTest {
             OwnerRecord.Exchange.NONE,
             Map.of(),
             "",
-            false);
+            false,
+            0,
+            Map.of());
     Map<String, String> present =
         Stream.concat(ALL.keySet().stream(), Stream.of(spares))
             .collect(Collectors.toMap(each -> each, each -> ""));

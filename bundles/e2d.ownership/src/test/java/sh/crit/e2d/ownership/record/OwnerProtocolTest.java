@@ -114,7 +114,7 @@ class OwnerProtocolTest {
     }
 
     Ownership turn() {
-      return assertDoesNotThrow(() -> protocol.turn(store, participant()));
+      return assertDoesNotThrow(() -> protocol.turn(store, participant(), Partner.NONE));
     }
 
     /** Asks for up to a minute, while these nodes take their turns. */
@@ -135,7 +135,7 @@ class OwnerProtocolTest {
   }
 
   private static Past past(OwnerState state, EtcdStart start) {
-    return new Past(false, false, "", state, start, Set.of());
+    return new Past(false, false, "", state, start, Set.of(), Optional.empty());
   }
 
   private static Past uncheckedAt(long millis) {

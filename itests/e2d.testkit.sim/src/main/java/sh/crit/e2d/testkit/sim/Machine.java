@@ -284,6 +284,7 @@ final class Machine {
             .withDataOfAnotherMachine(copied)
             .withHealing(heals),
         backupUrl(),
+        "",
         Duration.ofMinutes(1),
         false,
         Optional.empty());

@@ -14,6 +14,7 @@ import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.record.OwnerBookmark;
 import sh.crit.e2d.ownership.record.OwnerProtocol;
 import sh.crit.e2d.ownership.record.OwnerRecord;
+import sh.crit.e2d.ownership.record.Partner;
 import sh.crit.e2d.ownership.record.StoreOwnership;
 
 /** The real protocol for the ownership of a store, on the models of the store and of a disk. */
@@ -73,7 +74,7 @@ final class SimOwnership implements StoreOwnership, OwnerMemory, OwnerProtocol.L
     Ownership ownership =
         sim.world().now() < listedAt && me.intent() != Participant.Intent.ORDER
             ? protocol.answer(this, me).orElse(Ownership.LISTING)
-            : protocol.turn(this, me);
+            : protocol.turn(this, me, Partner.NONE);
     if (me.intent() != Participant.Intent.PROBE) {
       remember(me, ownership);
     }

@@ -25,6 +25,7 @@ import sh.crit.e2d.internal.files.NodeFiles;
  * @param gossip advertised gossip address
  * @param spec the cluster that the operator wants
  * @param backupUrl where backups are stored; empty for none
+ * @param secondaryUrl the second store; empty for none
  * @param healthCheckInterval how often a node with the status RUNNING checks the cluster
  * @param defragmenting whether the node defragments the database of its etcd automatically
  * @param maintenanceWindow when automatic defragmentation may run; ignored if the database is
@@ -39,6 +40,7 @@ public record EngineConfig(
     HostPort gossip,
     ClusterSpec spec,
     String backupUrl,
+    String secondaryUrl,
     Duration healthCheckInterval,
     boolean defragmenting,
     Optional<MaintenanceWindow> maintenanceWindow) {
@@ -51,11 +53,17 @@ public record EngineConfig(
   public String sharedStore() {
     return backupUrl.isEmpty() || hasDirectoryStore()
         ? ""
-        : UUID.nameUUIDFromBytes(backupUrl.getBytes(StandardCharsets.UTF_8)).toString();
+        : UUID.nameUUIDFromBytes((backupUrl + secondaryUrl).getBytes(StandardCharsets.UTF_8))
+            .toString();
   }
 
   public boolean hasDirectoryStore() {
-    return backupUrl.startsWith(FILE_SCHEME);
+    return backupUrl.startsWith(FILE_SCHEME) || secondaryUrl.startsWith(FILE_SCHEME);
+  }
+
+  /** The URLs of the backup stores, for messages. */
+  public String stores() {
+    return secondaryUrl.isEmpty() ? backupUrl : backupUrl + " and " + secondaryUrl;
   }
 
   /**
@@ -83,6 +91,7 @@ public record EngineConfig(
             .withDataOfAnotherMachine(
                 LastMachine.isAnother(new NodeFiles(Path.of(config.dataDir())).machine())),
         config.backupUrl(),
+        config.secondaryUrl(),
         Duration.ofMillis(config.healthCheckIntervalMillis()),
         config.defragmenting(),
         MaintenanceWindow.ifSet(config.maintenanceWindow()));
@@ -153,6 +162,9 @@ public record EngineConfig(
 
     @AttributeDefinition(description = "where backups are stored; empty for none")
     String backupUrl() default "";
+
+    @AttributeDefinition(description = "a second store for backups; empty for none")
+    String secondaryUrl() default "";
 
     @AttributeDefinition(description = "the store of the primary, for a standby; empty for none")
     String follow() default "";

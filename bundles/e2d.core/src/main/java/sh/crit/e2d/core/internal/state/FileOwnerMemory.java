@@ -126,6 +126,7 @@ public record FileOwnerMemory(NodeFiles files) implements OwnerMemory {
       if (known.store().isEmpty()) {
         Files.deleteIfExists(file);
         Files.deleteIfExists(files.ownerBookmark());
+        Files.deleteIfExists(NodeFiles.ofSecondStore(files.ownerBookmark()));
       } else if (Files.isDirectory(files.home()) && !known.equals(load())) {
         DurableFile.replace(file, format(known));
       }

@@ -41,6 +41,7 @@ class AnnouncementTest {
             Observations.GOSSIP,
             ClusterSpec.of(3, "token", minute, minute),
             backupUrl,
+            "",
             minute,
             false,
             Optional.empty());

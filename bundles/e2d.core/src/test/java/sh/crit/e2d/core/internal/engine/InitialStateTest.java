@@ -39,6 +39,7 @@ class InitialStateTest {
             Observations.GOSSIP,
             spec,
             "",
+            "",
             MINUTE,
             false,
             Optional.empty());

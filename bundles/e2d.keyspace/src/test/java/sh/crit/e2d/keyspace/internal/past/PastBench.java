@@ -37,6 +37,7 @@ import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.config.FileSettings;
 import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
+import sh.crit.e2d.snapshot.internal.config.StoreSlot;
 import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
@@ -130,7 +131,8 @@ public final class PastBench implements AutoCloseable {
             files().database(),
             Optional.empty(),
             FileSettings.OFF,
-            InheritedEncryption.DECIDED),
+            InheritedEncryption.DECIDED,
+            StoreSlot.only()),
         new NodeParts(
             stores,
             client.cluster(),

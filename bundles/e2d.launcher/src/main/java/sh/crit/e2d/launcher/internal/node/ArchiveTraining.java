@@ -120,7 +120,7 @@ public final class ArchiveTraining {
     bookmark(files, record);
     CommandParser.parse(layout.commands(), List.of("run", "-c", choice.label()));
     DataLocation.of(peers.configuration(), choice, layout, System.getenv()).awaited();
-    new EtcdFirst(layout.home(), choice, System.getenv(), peers.configuration().network(), true)
+    new EtcdFirst(layout.home(), choice, System.getenv(), peers.configuration().network(), 1)
         .start(files, peers::areOnly);
     MemberListCheck question =
         new MemberListCheck(record, new RestartPermit.Other(0, record.permit().peerUrl(), NOBODY));

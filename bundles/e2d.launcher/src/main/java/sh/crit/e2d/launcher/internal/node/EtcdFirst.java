@@ -81,7 +81,7 @@ public final class EtcdFirst {
   private final ConfigurationChoice choice;
   private final Map<String, String> environment;
   private final Network network;
-  private final boolean hasStore;
+  private final int stores;
   private String result = "";
 
   /**
@@ -91,16 +91,16 @@ public final class EtcdFirst {
    * @param choice the configuration of e2d
    * @param environment the process environment
    * @param network the configured addresses
-   * @param hasStore whether a backup store is configured
+   * @param stores how many backup stores are configured
    */
   public EtcdFirst(
       Path home,
       ConfigurationChoice choice,
       Map<String, String> environment,
       Network network,
-      boolean hasStore) {
+      int stores) {
     this.network = network;
-    this.hasStore = hasStore;
+    this.stores = stores;
     this.home = home;
     this.choice = choice;
     this.environment = environment;
@@ -205,7 +205,11 @@ public final class EtcdFirst {
       byte[] configuration,
       Predicate<List<HostPort>> namesOnly)
       throws IOException {
-    OwnerRecordCheck owner = new OwnerRecordCheck(files, record.permit().clusterId());
+    List<OwnerRecordCheck> owners =
+        Stream.of(files.ownerBookmark(), NodeFiles.ofSecondStore(files.ownerBookmark()))
+            .limit(stores)
+            .map(file -> new OwnerRecordCheck(file, record.permit().clusterId()))
+            .toList();
     StartConditions now =
         StartConditions.of(
             configuration,
@@ -222,7 +226,7 @@ public final class EtcdFirst {
       return Optional.of("its addresses have changed");
     }
     return hasValidCertificates(record)
-        ? ask(record, files, owner, namesOnly)
+        ? ask(record, files, owners, namesOnly)
         : Optional.of("a certificate has expired, or is not valid");
   }
 
@@ -243,7 +247,7 @@ public final class EtcdFirst {
   private Optional<String> ask(
       RestartRecord record,
       NodeFiles files,
-      OwnerRecordCheck owner,
+      List<OwnerRecordCheck> owners,
       Predicate<List<HostPort>> namesOnly)
       throws IOException {
     List<RestartPermit.Other> others = record.permit().others();
@@ -254,7 +258,7 @@ public final class EtcdFirst {
         EarlyStart.decide(
             MemberListCheck.askAll(questions),
             outage,
-            () -> hasStore ? owner.await() : EarlyStart.Evidence.NO_STORE,
+            () -> EarlyStart.Evidence.weakest(owners.stream().map(OwnerRecordCheck::await)),
             () -> namesOnly.test(others.stream().map(RestartPermit.Other::gossip).toList()));
     if (verdict == EarlyStart.RESUMES) {
       DurableFile.replaceUnsynced(files.etcdFirst(), "");
@@ -267,7 +271,12 @@ public final class EtcdFirst {
                   .map(MemberListCheck::doubt)
                   .filter(d -> !d.isEmpty())
                   .collect(Collectors.joining("; ")));
-      case OWNER_IN_DOUBT -> Optional.of(owner.doubt());
+      case OWNER_IN_DOUBT ->
+          owners.stream()
+              .filter(owner -> owner.await() == EarlyStart.Evidence.NONE)
+              .map(OwnerRecordCheck::doubt)
+              .findFirst()
+              .or(() -> Optional.of(owners.getFirst().doubt()));
       case OFF_TOO_LONG -> Optional.of("it last ran " + HumanText.duration(outage) + " ago");
       case OTHER_NODES -> Optional.of("discovery may list a node that has replaced this one");
     };

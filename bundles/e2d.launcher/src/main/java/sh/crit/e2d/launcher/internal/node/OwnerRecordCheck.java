@@ -14,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.HttpsURLConnection;
 import sh.crit.e2d.internal.cluster.HexId;
-import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.ownership.record.OwnerBookmark;
 import sh.crit.e2d.ownership.start.EarlyStart.Evidence;
 import sh.crit.e2d.spi.http.Proxies;
@@ -36,9 +35,9 @@ final class OwnerRecordCheck {
   private volatile String doubt = "the store has not answered within a second";
 
   /** Starts reading the owner record on a background thread. */
-  OwnerRecordCheck(NodeFiles files, long clusterId) {
+  OwnerRecordCheck(Path file, long clusterId) {
     Optional<OwnerBookmark> bookmark =
-        load(files).filter(b -> b.cluster().equals(HexId.format(clusterId)));
+        load(file).filter(b -> b.cluster().equals(HexId.format(clusterId)));
     if (bookmark.filter(b -> !b.link().isFile()).isPresent()) {
       // This call enables password authentication for proxies. It must come early, because the JDK
       // reads that setting before its first request to any host.
@@ -54,9 +53,9 @@ final class OwnerRecordCheck {
     thread.start();
   }
 
-  private static Optional<OwnerBookmark> load(NodeFiles files) {
+  private static Optional<OwnerBookmark> load(Path file) {
     try {
-      return OwnerBookmark.parse(Files.readString(files.ownerBookmark()));
+      return OwnerBookmark.parse(Files.readString(file));
     } catch (IOException e) {
       return Optional.empty();
     }

@@ -86,6 +86,8 @@ class EtcdFirstTest {
     Files.writeString(files.etcdRestart(), new RestartRecord(permit, now.values(), command).text());
   }
 
+  private int stores = 1;
+
   private boolean starts() throws IOException {
     Listener any = new Listener("127.0.0.1", EtcdFirst.address(PEER_URL), false);
     new EtcdFirst(
@@ -93,7 +95,7 @@ class EtcdFirstTest {
             ConfigurationChoice.ofFile(configuration),
             ENVIRONMENT,
             new Network(any, any, any),
-            Files.exists(files.ownerBookmark()))
+            Files.exists(files.ownerBookmark()) ? stores : 0)
         .start(files, members -> namesOnlyMembers);
     boolean started = running().isPresent();
     assertEquals(started, Files.exists(files.etcdRestart()), "a doubt must not be forgotten");
@@ -272,11 +274,25 @@ class EtcdFirstTest {
     for (String answer : List.of("HTTP/1.0 403 Expired\r\nContent-Length: 6\r\n\r\nrecord", "")) {
       try (ServerSocket store = member(answer)) {
         bookmark(store);
-        OwnerRecordCheck check = new OwnerRecordCheck(files, 0x11);
+        OwnerRecordCheck check = new OwnerRecordCheck(files.ownerBookmark(), 0x11);
         assertEquals(EarlyStart.Evidence.NONE, check.await());
         assertEquals(false, check.doubt().contains("secret"));
       }
     }
+  }
+
+  @Test
+  void withTwoStoresBothRecordsMustBeUnchanged() throws Exception {
+    stores = 2;
+    Path second = Files.writeString(directory.resolve("second.json"), "record of a successor");
+    bookmark(second.toUri(), true);
+    Files.move(files.ownerBookmark(), NodeFiles.ofSecondStore(files.ownerBookmark()));
+    bookmark(Files.writeString(directory.resolve("owner.json"), "record").toUri(), true);
+    assertEquals(false, startsAfterHours());
+
+    Files.writeString(second, "record");
+
+    assertTrue(startsAfterHours());
   }
 
   @Test

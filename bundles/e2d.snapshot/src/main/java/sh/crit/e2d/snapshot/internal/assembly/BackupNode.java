@@ -15,6 +15,7 @@ import sh.crit.e2d.internal.snapshot.Replication;
 import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.ownership.record.StoreOwnership;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.StoreSlot;
 import sh.crit.e2d.snapshot.internal.controlplane.ControlPlaneBackups;
 import sh.crit.e2d.snapshot.internal.export.HistoryReader;
 import sh.crit.e2d.snapshot.internal.owner.FirstListing;
@@ -36,7 +37,7 @@ import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
 import sh.crit.e2d.snapshot.internal.store.RestoreSource;
 
-/** Assembles the services for backups on this node, and starts and stops their loops. */
+/** Assembles the services for one backup store on this node, and starts and stops their loops. */
 public final class BackupNode implements CodedWarnings {
   private final StoreParts store;
   private final WritingParts writing;
@@ -58,7 +59,7 @@ public final class BackupNode implements CodedWarnings {
     writing = new WritingParts(store, cores);
     KnownStore known = store.known;
     ownership = store.hasCore() ? new FirstListing(writing.owner, known, timing) : writing.owner;
-    Path testRestores = settings.files().home().resolve("drill");
+    Path testRestores = settings.slot().own(settings.files().home().resolve("drill"));
     tester =
         new RestoreTester(
             store.fetcher, store.points, parts, store.controlPlane, testRestores, timing);
@@ -70,7 +71,8 @@ public final class BackupNode implements CodedWarnings {
             store.pruner,
             store.fetcher,
             store.points,
-            writing.majority.marks());
+            writing.majority.marks(),
+            settings.slot());
     replication =
         new StandbyStores(
             settings, known.stores(), store.chunks, offers, store.users, writing.recorder, timing);
@@ -106,6 +108,10 @@ public final class BackupNode implements CodedWarnings {
    */
   public void excuseOthersWhile(BooleanSupplier upgrading) {
     writing.check.ifPresent(check -> check.excuseOthersWhile(upgrading));
+  }
+
+  String url() {
+    return store.known.url();
   }
 
   public SnapshotService service() {
@@ -151,7 +157,23 @@ public final class BackupNode implements CodedWarnings {
     Stream<Notice> ofStores =
         Stream.concat(Stream.of(store.known), store.source.stream().map(RestoreSource::source))
             .flatMap(each -> each.status().notices(store.timing.instant(), progressing).stream());
-    return Stream.concat(ofStores, rotation.notices().stream()).toList();
+    StoreSlot slot = store.settings.slot();
+    return Stream.concat(
+            slot.partner().exists() ? ofStores.map(this::naming) : ofStores,
+            slot.isSecond() ? Stream.empty() : rotation.notices().stream())
+        .toList();
+  }
+
+  private Notice naming(Notice notice) {
+    String url = store.known.url().split("\\?", 2)[0];
+    return notice.message().contains(url)
+        ? notice
+        : new Notice(notice.code(), notice.message() + " (store " + url + ")");
+  }
+
+  /** Whether the store belongs to a cluster that has another first store. */
+  boolean isOfOtherPair() {
+    return writing.owner.isOfOtherPair();
   }
 
   public void start() {

@@ -28,7 +28,7 @@ enum BackupRole {
 
     @Override
     HistoryInspector inspector(BackupSettings settings, Recorder.Sources sources) {
-      return new NodeHistory(settings.files(), settings.url(), sources.member());
+      return new NodeHistory(settings, sources.member());
     }
 
     @Override
@@ -60,7 +60,8 @@ enum BackupRole {
     @Override
     HistoryInspector inspector(BackupSettings settings, Recorder.Sources sources) {
       return new CompanionHistory(
-          settings.files().companionHistory(), new HistoryProbe(sources, Optional.empty()));
+          settings.slot().own(settings.files().companionHistory()),
+          new HistoryProbe(sources, Optional.empty()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.controlplane.ControlPlaneBackups;
 import sh.crit.e2d.snapshot.internal.export.Copier;
@@ -77,12 +78,13 @@ final class StoreParts {
     chunks = new ChunkStore(settings.keys(), settings.form(), settings.files().home());
     chains = new Chains(chunks);
     points = new Points(chains, chunks);
-    Stores stores = parts.stores().countedBy(traffic.own()).sparing(disks);
+    Stores stores = counted().sparing(disks);
     KnownStore plain = KnownStore.of(settings.url(), stores, settings, timing);
     history =
         new HistoryTracker(role.inspector(settings, sources(plain::open)), parts.takesTurns());
     known = plain.seenFrom(history::viewpoint);
     settings.keys().follow(() -> plain.cache().newest().flatMap(newest -> newest.report().keyId()));
+    settings.slot().showEncryption(() -> plain.cache().newest().flatMap(Entry::seal).isPresent());
     source = RestoreSource.of(settings, known);
     reader = new BackupReader(settings.keys());
     pruner = new Pruner(settings, settings.companion(), points, timing);
@@ -97,6 +99,10 @@ final class StoreParts {
    */
   boolean hasCore() {
     return role == BackupRole.NODE && parts.takesTurns();
+  }
+
+  private Stores counted() {
+    return parts.stores().namedBy(settings.slot().key()).countedBy(traffic.own());
   }
 
   Recorder.Sources sources(Catalog.Opening store) {
@@ -118,8 +124,7 @@ final class StoreParts {
    * saving the last writes of a lost cluster is allowed to use that space.
    */
   Catalog openUnreserved() throws E2dException {
-    Stores stores = parts.stores().countedBy(traffic.own());
-    return new Catalog(stores.open(known.url()), known.cache(), known.viewpoint());
+    return new Catalog(counted().open(known.url()), known.cache(), known.viewpoint());
   }
 
   Optional<RestoreMarker> marker() throws E2dException {

@@ -118,7 +118,7 @@ final class WritingParts {
         store::marker,
         store.chunks,
         timing,
-        settings.files(),
+        settings,
         queue::request,
         () -> recorder.ifPresent(Recorder::noteNewBackup));
   }
@@ -126,7 +126,7 @@ final class WritingParts {
   private MajorityCheck majority() {
     return new MajorityCheck(
         () -> Optional.ofNullable(comparison.get()),
-        new PendingMarks(settings.files().contradicted(), member::mayHaveLed),
+        new PendingMarks(settings.slot().own(settings.files().contradicted()), member::mayHaveLed),
         member,
         store::openIdentified,
         work -> timing.once(Duration.ZERO, "the comparison after a backup", work));

@@ -2,6 +2,7 @@ package sh.crit.e2d.snapshot.internal.config;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
@@ -22,7 +23,7 @@ import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 /**
  * How this node makes and keeps backups. An interval of zero disables the corresponding work.
  *
- * @param url the configuration's {@code snapshot.file}
+ * @param url the URL of the store
  * @param interval how often the backups are brought up to date
  * @param keys the keys that encrypt and decrypt backups
  * @param files the paths of the node's files, including temporary ones
@@ -55,7 +56,8 @@ public record BackupSettings(
     Path database,
     Optional<String> restoreFrom,
     FileSettings controlPlane,
-    InheritedEncryption inheritance) {
+    InheritedEncryption inheritance,
+    StoreSlot slot) {
 
   /** Both compressions use their fastest level, to leave the CPU to etcd. */
   private static final CompressionSettings GZIP = new CompressionSettings(Compression.GZIP, 1);
@@ -67,14 +69,25 @@ public record BackupSettings(
   private static final long NOT_SET = -1;
 
   /**
-   * Creates the settings from the properties in OSGi Config Admin.
+   * Creates the settings of each store from the properties in OSGi Config Admin.
    *
    * @param memory the facts that the node has recorded; empty for a command that runs without a
    *     node
    * @throws E2dException BAD_CONFIGURATION with the name of the invalid configuration key
    */
-  public static BackupSettings of(
+  public static List<BackupSettings> of(
       SnapshotConfig config, Optional<NodeMemory> memory, SnapshotCipher cipher)
+      throws E2dException {
+    if (config.secondary().isEmpty()) {
+      return List.of(of(config, StoreSlot.only(), memory, cipher));
+    }
+    List<StoreSlot> slots = StoreSlot.pair(config.url(), config.secondary());
+    return List.of(
+        of(config, slots.get(0), memory, cipher), of(config, slots.get(1), memory, cipher));
+  }
+
+  private static BackupSettings of(
+      SnapshotConfig config, StoreSlot slot, Optional<NodeMemory> memory, SnapshotCipher cipher)
       throws E2dException {
     KeyRing keys = keys(config, cipher);
     Duration interval = interval("snapshot.interval", config.intervalMillis());
@@ -92,7 +105,7 @@ public record BackupSettings(
     }
     NodeFiles files = new NodeFiles(Path.of(config.dataDir()));
     return new BackupSettings(
-        config.url(),
+        slot.isSecond() ? config.secondary() : config.url(),
         interval,
         form(config),
         keys,
@@ -105,11 +118,12 @@ public record BackupSettings(
         keepChanges(config),
         config.companion(),
         config.database().isEmpty() ? files.database() : Path.of(config.database()),
-        Optional.of(config.restoreFrom()).filter(url -> !url.isEmpty()),
+        Optional.of(config.restoreFrom()).filter(url -> !url.isEmpty() && !slot.isSecond()),
         controlPlane(config),
         new InheritedEncryption(
             memory.filter(any -> config.encryptionUndecided()).map(NodeMemory::encryption),
-            keys.canEncrypt()));
+            keys.canEncrypt()),
+        slot);
   }
 
   private static KeyRing keys(SnapshotConfig config, SnapshotCipher cipher) throws E2dException {
@@ -208,6 +222,10 @@ public record BackupSettings(
   public @interface SnapshotConfig {
     @AttributeDefinition(description = "snapshot.file: the URL of the newest backup")
     String url();
+
+    @AttributeDefinition(
+        description = "snapshot.secondary: the URL in a second store; empty for none")
+    String secondary() default "";
 
     @AttributeDefinition(
         description =

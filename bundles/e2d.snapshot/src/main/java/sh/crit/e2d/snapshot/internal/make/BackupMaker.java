@@ -354,10 +354,7 @@ public final class BackupMaker {
       String url = catalog.store().url(object);
       Report report =
           writer.upload(
-              catalog,
-              object,
-              () -> SnapshotGuard.open(member, origin, settings.files(), url),
-              progress);
+              catalog, object, () -> SnapshotGuard.open(member, origin, settings, url), progress);
       Entry written = Entry.of(id, object, clock.instant(), origin, report).withProof(proof);
       progress.accept("backup " + id + " is stored; reading it back");
       reader.verify(catalog.store(), written, progress);

@@ -37,10 +37,11 @@ record BackupWriter(BackupSettings settings, BackupFormat form, BackupEncoder ba
 
   /** Whether the newest backup is encrypted or, if the store has none, those of other members. */
   static boolean isEncrypted(BackupSettings settings, Listing listing) {
-    return listing
-        .best()
-        .map(best -> best.seal().isPresent())
-        .orElse(settings.keys().members().anyEncrypts());
+    return settings.slot().isPartnerEncrypted()
+        || listing
+            .best()
+            .map(best -> best.seal().isPresent())
+            .orElse(settings.keys().members().anyEncrypts());
   }
 
   String object(Catalog catalog, String id) {

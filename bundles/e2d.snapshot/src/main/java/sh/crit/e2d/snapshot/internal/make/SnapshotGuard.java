@@ -14,11 +14,12 @@ import sh.crit.e2d.common.files.DiskReserve;
 import sh.crit.e2d.common.text.HumanText;
 import sh.crit.e2d.internal.etcd.client.EtcdCluster.MemberStatus;
 import sh.crit.e2d.internal.etcd.client.EtcdContent;
-import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
+import sh.crit.e2d.snapshot.internal.schedule.SnapshotTurn;
 
 /**
  * Keeps a slow backup from blocking the etcd member. While etcd sends a snapshot, it cannot reuse
@@ -64,6 +65,9 @@ public final class SnapshotGuard {
    */
   private static final Duration BLOCKED = Duration.ofSeconds(4);
 
+  /** How long a slow upload may delay the backup for the other store. */
+  private static final Duration DELAY = Duration.ofMinutes(1);
+
   private static final long MIN_GROWTH = 64 << 20;
 
   /** The size of the SHA-256 that follows the database in a snapshot. */
@@ -76,7 +80,9 @@ public final class SnapshotGuard {
   private final Failures.Attempt<MemberStatus> status;
   private final SpoolSpace space;
 
+  private final BooleanSupplier awaited;
   private Duration open = Duration.ZERO;
+  private Duration delayed = Duration.ZERO;
   private volatile Duration waited = Duration.ZERO;
   private Duration stalled = Duration.ZERO;
   private long outstanding;
@@ -92,8 +98,14 @@ public final class SnapshotGuard {
 
   /**
    * @param status requests the status of the member that sends the snapshot
+   * @param awaited whether the backup for the node's other store waits for this snapshot to end
    */
-  SnapshotGuard(SpooledSnapshot snapshot, Failures.Attempt<MemberStatus> status, SpoolSpace space) {
+  SnapshotGuard(
+      SpooledSnapshot snapshot,
+      Failures.Attempt<MemberStatus> status,
+      SpoolSpace space,
+      BooleanSupplier awaited) {
+    this.awaited = awaited;
     this.snapshot = snapshot;
     this.status = status;
     this.space = space;
@@ -105,13 +117,14 @@ public final class SnapshotGuard {
    *
    * @param target the URL of the backup
    */
-  static EtcdContent.Snapshot open(OwnMember member, Origin state, NodeFiles files, String target)
-      throws E2dException {
-    Path directory = files.home().resolve("snapshot");
+  static EtcdContent.Snapshot open(
+      OwnMember member, Origin state, BackupSettings settings, String target) throws E2dException {
+    Path directory = settings.files().home().resolve("snapshot");
     boolean shared =
         target.startsWith("file:") && DiskReserve.mayShare(directory, Path.of(URI.create(target)));
     String endpoint = member.endpoint();
-    SpooledSnapshot snapshot = new SpooledSnapshot(member.snapshot(endpoint, state));
+    SnapshotTurn turn = settings.slot().turn();
+    SpooledSnapshot snapshot = inTurn(turn, target, () -> member.snapshot(endpoint, state));
     long bytes = snapshot.outstanding();
 
     SnapshotGuard guard =
@@ -121,12 +134,32 @@ public final class SnapshotGuard {
             new SpoolSpace(
                 directory,
                 () -> DiskReserve.of(directory, bytes).balance(snapshot.held()),
-                shared ? bytes : 0));
+                shared ? bytes : 0),
+            turn::isAwaited);
     // Use separate threads, so that the guard never accesses the spool's disk. That disk may hang
     // together with the store.
     repeat("guard", guard::look);
     repeat("spool", guard::tendSpool);
     return snapshot;
+  }
+
+  /** Opens the snapshot once the node's other store reads none. */
+  private static SpooledSnapshot inTurn(
+      SnapshotTurn turn, String target, Failures.Attempt<EtcdContent.Snapshot> source)
+      throws E2dException {
+    Runnable end;
+    try {
+      end = turn.take();
+    } catch (InterruptedException e) {
+      throw Failures.interrupted(
+          "snapshot.make", target, "interrupted while the other store read a snapshot", e);
+    }
+    try {
+      return new SpooledSnapshot(source.run(), end);
+    } catch (E2dException | RuntimeException | Error e) {
+      end.run();
+      throw e;
+    }
   }
 
   private static void repeat(String name, BooleanSupplier goesOn) {
@@ -174,6 +207,7 @@ public final class SnapshotGuard {
     open = open.plus(LOOK);
     waited = waits ? waited.plus(LOOK) : waited;
     stalled = waits && outstanding == before ? stalled.plus(LOOK) : Duration.ZERO;
+    delayed = awaited.getAsBoolean() ? delayed.plus(LOOK) : Duration.ZERO;
     if (waits && waited.equals(STALL) && outstanding > 0 && !snapshot.isSpooled()) {
       LOG.warn("etcd is waiting for the slow store{}", remedy());
     }
@@ -189,6 +223,9 @@ public final class SnapshotGuard {
           snapshot.isSpooled()
               ? "the disk of " + space.directory() + " hangs"
               : "the store has accepted no data for " + STALL.toSeconds() + " s" + remedy());
+    }
+    if (delayed.compareTo(DELAY) >= 0 && waited.compareTo(GRACE) > 0 && !snapshot.isSpooled()) {
+      return Optional.of("the other store has waited a minute for this slow one" + remedy());
     }
     try {
       MemberStatus member = status.run();

@@ -29,6 +29,7 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
 
   private final EtcdContent.Snapshot source;
   private final InputStream fromMember;
+  private final Runnable onSent;
   private final InputStream toReader = stream(this::read);
   private final AtomicLong received = new AtomicLong();
   private final AtomicReference<E2dException> failure = new AtomicReference<>();
@@ -48,7 +49,11 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
     int read(byte[] target, int offset, int length) throws IOException;
   }
 
-  SpooledSnapshot(EtcdContent.Snapshot source) {
+  /**
+   * @param onSent called when the member has nothing more to send, perhaps repeatedly
+   */
+  SpooledSnapshot(EtcdContent.Snapshot source, Runnable onSent) {
+    this.onSent = onSent;
     this.source = source;
     this.fromMember = source.stream();
   }
@@ -121,6 +126,9 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
     try {
       int count = fromMember.read(target, offset, length);
       received.addAndGet(Math.max(0, count));
+      if (outstanding() <= 0) {
+        onSent.run();
+      }
       if (count < 0) {
         ended = true;
         source.close();
@@ -180,6 +188,7 @@ final class SpooledSnapshot implements EtcdContent.Snapshot {
   @Override
   public void close() {
     released = true;
+    onSent.run();
     source.close();
     try {
       if (spool != null) {

@@ -1,11 +1,13 @@
 package sh.crit.e2d.snapshot.internal.osgi;
 
-import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -19,9 +21,8 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.Designate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.common.concurrent.DaemonThreads;
 import sh.crit.e2d.common.machine.NodeMemory;
 import sh.crit.e2d.internal.cluster.NodeStatus;
 import sh.crit.e2d.internal.cluster.PeerSighting;
@@ -37,7 +38,6 @@ import sh.crit.e2d.internal.node.NodeService;
 import sh.crit.e2d.internal.node.NodeStatusView;
 import sh.crit.e2d.internal.node.PlatformCheck;
 import sh.crit.e2d.internal.notice.WarningSource;
-import sh.crit.e2d.internal.runtime.Loop;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.ControlPlanes;
 import sh.crit.e2d.internal.snapshot.Replication;
@@ -45,6 +45,7 @@ import sh.crit.e2d.internal.snapshot.Snapshots;
 import sh.crit.e2d.internal.snapshot.StoredHistory;
 import sh.crit.e2d.ownership.record.StoreOwnership;
 import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
+import sh.crit.e2d.snapshot.internal.assembly.StoreServices;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings.SnapshotConfig;
 import sh.crit.e2d.snapshot.internal.store.Disks;
@@ -62,23 +63,21 @@ import sh.crit.e2d.spi.storage.StorageProvider;
     configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = SnapshotConfig.class)
 public final class SnapshotComponent {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotComponent.class);
+
   private static final Duration DEADLINE = Duration.ofSeconds(10);
-  private static final Duration KEY_INTERVAL = Duration.ofSeconds(3);
 
   private final Stores stores = new Stores();
   private final Map<ServiceReference<?>, LazyStorage> plugins = new ConcurrentHashMap<>();
   private final AtomicReference<NodeService> nodeService = new AtomicReference<>();
   private final AtomicReference<Gossip> gossip = new AtomicReference<>();
-  private final PeerQuestions peers = new PeerQuestions("store-traffic");
+
   private final PeerQuestions keys = new PeerQuestions("backup-keys");
-  private final Loop rotation =
-      new Loop("the rotation of the backup key", Loop.LASTING, LOG::error);
-  private final ThreadTiming timing = new ThreadTiming();
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(DaemonThreads.named("e2d-stores"));
   private final BundleContext context;
   private final EtcdCluster cluster;
-  private final BackupNode node;
-  private List<ServiceRegistration<?>> services = List.of();
+  private final List<RunningStore> running = new ArrayList<>();
+  private final List<ServiceRegistration<?>> services = new ArrayList<>();
 
   @Activate
   public SnapshotComponent(
@@ -92,28 +91,32 @@ public final class SnapshotComponent {
       throws E2dException {
     this.context = context;
     this.cluster = cluster;
-    node =
-        new BackupNode(
-            BackupSettings.of(config, NodeMemory.ofNode(context::getProperty), cipher),
-            new NodeParts(
-                stores,
-                cluster,
-                content,
-                restore,
-                changes,
-                cipher,
-                this::leads,
-                this::name,
-                this::source,
-                Disks.SYSTEM,
-                runsNode()),
-            Runtime.getRuntime().availableProcessors(),
-            timing,
-            new SecureRandom());
-    node.traffic()
-        .include(() -> peers.ask(sightings(), nodeService().map(NodeService::nodeStatus)));
-    node.excuseOthersWhile(this::isUpgrading);
-    node.start();
+    NodeParts parts =
+        new NodeParts(
+            stores,
+            cluster,
+            content,
+            restore,
+            changes,
+            cipher,
+            this::leads,
+            this::name,
+            this::source,
+            Disks.SYSTEM,
+            runsNode());
+    for (BackupSettings settings :
+        BackupSettings.of(config, NodeMemory.ofNode(context::getProperty), cipher)) {
+      running.add(new RunningStore(settings, parts));
+    }
+    for (RunningStore store : running) {
+      store
+          .node
+          .traffic()
+          .include(
+              () -> store.traffic.ask(sightings(), nodeService().map(NodeService::nodeStatus)));
+      store.node.excuseOthersWhile(this::isUpgrading);
+      store.node.start();
+    }
   }
 
   @Reference(
@@ -147,11 +150,11 @@ public final class SnapshotComponent {
       policyOption = ReferencePolicyOption.GREEDY,
       unbind = "unsetComparison")
   void setComparison(DataComparison present) {
-    node.bind(present);
+    running.forEach(store -> store.node.bind(present));
   }
 
   void unsetComparison(DataComparison gone) {
-    node.unbind(gone);
+    running.forEach(store -> store.node.unbind(gone));
   }
 
   @Reference(
@@ -159,11 +162,11 @@ public final class SnapshotComponent {
       policy = ReferencePolicy.DYNAMIC,
       unbind = "unsetControlPlanes")
   void setControlPlanes(ControlPlanes present) {
-    node.controlPlane().bind(present);
+    running.forEach(store -> store.node.controlPlane().bind(present));
   }
 
   void unsetControlPlanes(ControlPlanes gone) {
-    node.controlPlane().unbind(gone);
+    running.forEach(store -> store.node.controlPlane().unbind(gone));
   }
 
   @Reference(
@@ -183,12 +186,12 @@ public final class SnapshotComponent {
       policy = ReferencePolicy.DYNAMIC,
       unbind = "unsetQuestions")
   void setQuestions(Questions present) {
-    peers.serve(present, any -> node.traffic().answer());
-    keys.serve(present, any -> node.rotation().announcement());
+    running.forEach(store -> store.traffic.serve(present, any -> store.node.traffic().answer()));
+    keys.serve(present, any -> running.getFirst().node.rotation().announcement());
   }
 
   void unsetQuestions(Questions gone) {
-    peers.leave(gone);
+    running.forEach(store -> store.traffic.leave(gone));
     keys.leave(gone);
   }
 
@@ -198,19 +201,25 @@ public final class SnapshotComponent {
    */
   @Activate
   void register() {
-    services =
-        List.of(
-            context.registerService(Snapshots.class, node.service(), null),
-            context.registerService(Replication.class, node.replication(), null),
-            context.registerService(StoredHistory.class, node.history(), null),
-            context.registerService(Backups.class, node.backups(), null),
-            context.registerService(StoreOwnership.class, node.ownership(), null),
-            context.registerService(PlatformCheck.class, node.service()::check, null),
-            context.registerService(WarningSource.class, node, null));
-    node.catchUp();
-    if (runsNode()) {
-      rotation.repeatOn(timing::after, Duration.ZERO, this::rotate, KEY_INTERVAL);
+    List<BackupNode> nodes = running.stream().map(store -> store.node).toList();
+    StoreServices all = StoreServices.of(nodes, threads, running.getFirst().timing::elapsed);
+    offer(Snapshots.class, all.snapshots());
+    offer(Replication.class, nodes.getFirst().replication());
+    offer(StoredHistory.class, nodes.getFirst().history());
+    offer(Backups.class, all.backups());
+    offer(StoreOwnership.class, all.ownership());
+    for (RunningStore store : running) {
+      offer(PlatformCheck.class, store.node.service()::check);
+      offer(WarningSource.class, store.node);
+      store.node.catchUp();
+      if (runsNode()) {
+        store.rotate(() -> keys.ask(sightings(), Optional.empty()));
+      }
     }
+  }
+
+  private <S> void offer(Class<S> type, S service) {
+    services.add(context.registerService(type, service, null));
   }
 
   /** Whether this process is a node or a companion, and not an offline command. */
@@ -218,17 +227,11 @@ public final class SnapshotComponent {
     return context.getProperty("e2d.dataDir") != null;
   }
 
-  private Duration rotate() {
-    node.rotation().turn(() -> keys.ask(sightings(), Optional.empty()));
-    return KEY_INTERVAL;
-  }
-
   @Deactivate
   void deactivate() {
     services.forEach(ServiceRegistration::unregister);
-    rotation.close();
-    timing.close();
-    node.close();
+    threads.shutdownNow();
+    running.forEach(RunningStore::close);
   }
 
   /**
@@ -261,8 +264,7 @@ public final class SnapshotComponent {
   }
 
   private boolean isUpgrading() {
-    return peers
-        .questions()
+    return keys.questions()
         .filter(questions -> VersionOnePeers.anyRecordsNothing(questions, sightings()))
         .isPresent();
   }

@@ -20,6 +20,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.owner.StoreOwner.Marker;
+import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 
 /**
@@ -57,6 +58,13 @@ public record BackupPlacement(StoreOwner owner, boolean hasCore, Timing timing) 
       owns = settle(catalog, listing, now, ordered, marker) == Verdict.OWNER;
     } else if (head != Head.NONE) {
       confirm(catalog, listing, now, marker);
+    }
+    if (head != Head.NONE && owner.isOfOtherPair()) {
+      throw Failures.about(
+          ErrorCode.PRECONDITION_FAILED,
+          "snapshot.owner",
+          catalog.url(),
+          "belongs to another cluster");
     }
     TimelineChoice choice = TimelineChoice.of(head, before, history().relation(), owns, ordered);
     if (choice == TimelineChoice.FORKS) {

@@ -135,15 +135,16 @@ public final class HistoryTracker {
   }
 
   /** Reports the result of an ownership check. Must not be called concurrently. */
-  void reportOwnership(Listing listing, Participant me, Ownership ownership) throws E2dException {
+  void reportOwnership(Listing listing, Participant me, Ownership ownership, boolean paired)
+      throws E2dException {
     boolean wasClone = relation().is(Reason.CLONE);
     synchronized (this) {
       boolean bootstraps = me.role() == Participant.Role.EMPTY && listing.nothing();
+      Identity before = bootstraps ? Identity.PENDING : identity;
       identity =
-          HistoryRule.identity(
-              bootstraps ? Identity.PENDING : identity,
-              ownership,
-              me.role() == Participant.Role.SERVING);
+          paired
+              ? HistoryRule.identityInPair(before, ownership, me)
+              : HistoryRule.identity(before, ownership, me.role() == Participant.Role.SERVING);
       claimed = ownership.verdict() == Ownership.Verdict.OWNER;
     }
     if (wasClone != relation().is(Reason.CLONE)) {

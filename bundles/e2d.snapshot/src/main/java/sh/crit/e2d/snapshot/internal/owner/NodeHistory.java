@@ -19,6 +19,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
 import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.member.RestoreMarker;
 
@@ -45,13 +46,15 @@ public final class NodeHistory implements HistoryInspector {
     static final Divergence NONE = new Divergence("", false, "", 0);
   }
 
-  public NodeHistory(NodeFiles files, String url, OwnMember member) {
-    this.files = files;
+  public NodeHistory(BackupSettings settings, OwnMember member) {
+    this.files = settings.files();
     this.member = member;
-    this.store = Sha256.of(url.getBytes(UTF_8));
+    this.store = Sha256.of(settings.url().getBytes(UTF_8));
     this.saved =
         new SavedRecord<>(
-            files.home().resolve("divergence.json"), Divergence.class, Divergence.NONE);
+            settings.slot().own(files.home().resolve("divergence.json")),
+            Divergence.class,
+            Divergence.NONE);
   }
 
   @Override

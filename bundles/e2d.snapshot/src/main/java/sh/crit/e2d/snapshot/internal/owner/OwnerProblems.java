@@ -32,6 +32,11 @@ record OwnerProblems(String url, HistoryInspector inspector, Points points) {
             + TAKE_OVER);
   }
 
+  String ofOtherPair(Ownership ownership) {
+    return ("snapshot.secondary gets no backups, because it belongs to %s, which has another snapshot.file. Set it to a store of this cluster's own, or to off. Only if that cluster is gone, take its store: e2d snapshot --replace-newer (store %s)")
+        .formatted(ownership.owner(), url);
+  }
+
   String cloned() {
     return line(
         "this cluster is a clone of the store's owner, so its backups are marked as diverged, and no automatic restore uses them. Give it another snapshot.file. Only if restores should use this cluster, take over the store: e2d snapshot --replace-newer");

@@ -15,6 +15,7 @@ import sh.crit.e2d.internal.cluster.HexId;
 import sh.crit.e2d.ownership.node.HomeMachine;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.record.OwnerRecord;
+import sh.crit.e2d.ownership.record.Partner;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
@@ -61,8 +62,14 @@ final class PreviousStores {
   }
 
   /** Reports that the cluster serves as the owner of the current store, which has this listing. */
-  void owns(Participant me, Listing listing) {
-    edit(stores -> stores.put(known.url(), me.place().machine()));
+  void owns(Participant me, Listing listing, Partner partner) {
+    edit(stores -> {
+      stores.put(known.url(), me.place().machine());
+      // A store that has become the second one is still in use.
+      stores
+          .keySet()
+          .removeIf(url -> !url.equals(known.url()) && Partner.nameOf(url).equals(partner.name()));
+    });
     Map<String, HomeMachine.At> left = new TreeMap<>(saved.get().stores());
     left.keySet().removeIf(url -> url.equals(known.url()) || !me.hasLeft(url));
     if (!left.isEmpty()

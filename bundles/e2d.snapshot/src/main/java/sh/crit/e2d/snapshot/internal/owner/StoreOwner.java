@@ -11,13 +11,17 @@ import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.history.HistoryRelation;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.node.Participant.Intent;
 import sh.crit.e2d.ownership.node.Participant.Role;
 import sh.crit.e2d.ownership.record.OwnerProtocol;
+import sh.crit.e2d.ownership.record.Partner;
 import sh.crit.e2d.ownership.record.StoreOwnership;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
+import sh.crit.e2d.snapshot.internal.config.BackupSettings;
+import sh.crit.e2d.snapshot.internal.config.StoreSlot;
 import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Points;
@@ -51,12 +55,13 @@ public final class StoreOwner implements StoreOwnership {
   private final PreviousStores previous;
   private final OwnerProtocol protocol;
   private final OwnerProblems problems;
+  private final StoreSlot slot;
   private final ReentrantLock lock = new ReentrantLock();
   private volatile Optional<Participant> node = Optional.empty();
   private Duration askingSince = Duration.ZERO;
   private long timeline;
   private boolean diverged;
-  private Ownership last = Ownership.VACANT;
+  private volatile Ownership last = Ownership.VACANT;
 
   /** Finds out from which backup the cluster was restored. */
   public interface Marker extends Failures.Attempt<Optional<RestoreMarker>> {}
@@ -71,7 +76,7 @@ public final class StoreOwner implements StoreOwnership {
       Marker ownMarker,
       ChunkStore chunks,
       Timing timing,
-      NodeFiles files,
+      BackupSettings settings,
       Consumer<BackupCause> request,
       Runnable newTimeline) {
     this.known = known;
@@ -79,7 +84,9 @@ public final class StoreOwner implements StoreOwnership {
     this.ownMarker = ownMarker;
     this.timing = timing;
     this.request = request;
-    this.bookmark = new BookmarkFile(files.ownerBookmark(), timing);
+    this.slot = settings.slot();
+    NodeFiles files = settings.files();
+    this.bookmark = new BookmarkFile(slot.own(files.ownerBookmark()), timing);
     this.previous =
         new PreviousStores(files.home().resolve("owned-stores.json"), known, chunks, timing);
     this.newTimeline = newTimeline;
@@ -87,6 +94,12 @@ public final class StoreOwner implements StoreOwnership {
         new OwnerProblems(known.url(), history.inspector(), new Points(new Chains(chunks), chunks));
     this.ledger = new StoreLedger(chunks, timing, known.status().contact());
     this.protocol = new OwnerProtocol(() -> timing.elapsed().toNanos(), timing::millis);
+    slot.showOwner(protocol::seen);
+  }
+
+  /** Whether the last turn has found that the store belongs to a cluster with another partner. */
+  public boolean isOfOtherPair() {
+    return last.finding() == Ownership.Finding.OTHER_PAIR;
   }
 
   public HistoryTracker history() {
@@ -159,16 +172,17 @@ public final class StoreOwner implements StoreOwnership {
       if (newcomer) {
         me = history.inspector().withOrigin(catalog, listing, me, marker);
       }
-      Ownership ownership = protocol.turn(transaction, me);
+      Partner partner = slot.partner();
+      Ownership ownership = protocol.turn(transaction, me, partner);
       if (probes) {
         return ownership;
       }
       Ownership before = last;
       last = ownership;
-      history.reportOwnership(listing, me, last);
+      history.reportOwnership(listing, me, last, partner.exists());
       bookmark.update(catalog, me, last.verdict(), ledger.last());
-      if (last.isOwner() && me.role() == Role.SERVING && me.knowsMachines()) {
-        previous.owns(me, listing);
+      if (last.isOwner() && me.role() == Role.SERVING && me.knowsMachines() && !slot.isSecond()) {
+        previous.owns(me, listing, partner);
       }
       updateStatus(catalog, listing, before, me);
       boolean decided = before.verdict() != last.verdict() && last.verdict() != Verdict.ASKING;
@@ -231,11 +245,15 @@ public final class StoreOwner implements StoreOwnership {
     if (me.role() != Role.SERVING) {
       return "";
     }
+    if (isOfOtherPair()) {
+      return problems.ofOtherPair(last);
+    }
     if (history.inspector().isClone()) {
       return problems.cloned();
     }
     boolean beginsTimeline = me.instance().hasLeftTimeline() && last.verdict() == Verdict.OWNER;
-    return history.isDiverged() && !beginsTimeline
+    boolean replaced = history.relation().is(HistoryRelation.Reason.REPLACED);
+    return history.isDiverged() && !beginsTimeline && !replaced
         ? problems.rolledBack(catalog, listing, me.instance())
         : problems.of(last, me.instance());
   }

@@ -2,6 +2,7 @@ package sh.crit.e2d.snapshot.internal.restore;
 
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,6 +15,8 @@ import sh.crit.e2d.internal.cluster.BackupState.Choice;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 import sh.crit.e2d.internal.snapshot.Backups;
 import sh.crit.e2d.internal.snapshot.RestoreMeter;
+import sh.crit.e2d.ownership.history.PairChoice;
+import sh.crit.e2d.ownership.record.OwnerRecord;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
@@ -21,6 +24,7 @@ import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.catalog.PointId;
 import sh.crit.e2d.snapshot.internal.catalog.RevisionMark;
 import sh.crit.e2d.snapshot.internal.catalog.UserChanges;
+import sh.crit.e2d.snapshot.internal.config.StoreSlot;
 import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
@@ -48,6 +52,7 @@ public final class BackupOffers implements Backups {
   private final Fetcher fetcher;
   private final Points points;
   private final PendingMarks marks;
+  private final StoreSlot slot;
 
   /** Counts the responses of all stores, including the primary's store if this is a standby. */
   private final AtomicLong answers;
@@ -68,8 +73,9 @@ public final class BackupOffers implements Backups {
       Pruner pruner,
       Fetcher fetcher,
       Points points,
-      PendingMarks marks) {
-    this(known, encrypted, pruner, fetcher, points, marks, Use.OWN, new AtomicLong());
+      PendingMarks marks,
+      StoreSlot slot) {
+    this(known, encrypted, pruner, fetcher, points, marks, slot, Use.OWN, new AtomicLong());
   }
 
   private BackupOffers(
@@ -79,6 +85,7 @@ public final class BackupOffers implements Backups {
       Fetcher fetcher,
       Points points,
       PendingMarks marks,
+      StoreSlot slot,
       Use use,
       AtomicLong answers) {
     this.answers = answers;
@@ -87,10 +94,16 @@ public final class BackupOffers implements Backups {
     this.pruner = pruner;
     this.fetcher = fetcher;
     this.marks = marks;
+    this.slot = slot;
     this.points = points;
     PlainBackups plain = new PlainBackups(encrypted, known.inheritance());
-    String key = use == Use.COPY ? RestoreSource.KEY : "snapshot.file";
-    LaterData later = new LaterData(points, fetcher.replayer().chunks(), key);
+    String key = use == Use.COPY ? RestoreSource.KEY : slot.key();
+    LaterData later =
+        new LaterData(
+            points,
+            fetcher.replayer().chunks(),
+            key,
+            Optional.of(slot).filter(any -> use == Use.OWN));
     this.chooser = new StateChooser(known, points, later, plain, use == Use.STANDBY);
     this.reader = new StateReader(fetcher, plain);
   }
@@ -110,7 +123,8 @@ public final class BackupOffers implements Backups {
 
   private BackupOffers at(KnownStore other, ChunkStore chunks, Use use) {
     Points ofThatStore = new Points(new Chains(points.copies()), chunks);
-    return new BackupOffers(other, encrypted, pruner, fetcher, ofThatStore, marks, use, answers);
+    return new BackupOffers(
+        other, encrypted, pruner, fetcher, ofThatStore, marks, slot, use, answers);
   }
 
   @Override
@@ -130,6 +144,47 @@ public final class BackupOffers implements Backups {
           .copies()
           .keeping(() -> newest(catalog, marks.applyTo(catalog.confirmedListing())));
     }
+  }
+
+  /** A state that the store has, and its place in the history. */
+  record Found(Offer offer, PairChoice.Latest place) {}
+
+  /**
+   * Looks a state up.
+   *
+   * @param doubted whether the operator is asked about the state
+   */
+  Found find(String id, boolean doubted) throws E2dException {
+    PointId wanted = PointId.parse(id);
+    try (Catalog catalog = known.open(silence -> answers.incrementAndGet())) {
+      Listing listing = marks.applyTo(catalog.confirmedListing());
+      Entry base = catalog.find(listing, wanted.id());
+      Point point = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
+      Instant begun = base.asOf().orElse(base.time());
+      return new Found(
+          StateChooser.offer(point),
+          new PairChoice.Latest(
+              base.origin().instance(),
+              listing.history().map(OwnerRecord.History::ancestors).orElse(List.of()),
+              point.revision(),
+              begun.toEpochMilli(),
+              point.chain().time(point.revision()).orElse(begun).toEpochMilli(),
+              doubted));
+    }
+  }
+
+  boolean isRejected(String id) {
+    return known.status().unusable().containsKey(id);
+  }
+
+  boolean isEmpty() throws E2dException {
+    try (Catalog catalog = known.open()) {
+      return catalog.listing().nothing();
+    }
+  }
+
+  String url() {
+    return known.url();
   }
 
   /** Frees the space of changes that were downloaded for a restore that did not happen. */

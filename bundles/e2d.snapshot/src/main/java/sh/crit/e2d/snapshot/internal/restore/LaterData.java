@@ -2,6 +2,8 @@ package sh.crit.e2d.snapshot.internal.restore;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.text.HumanText;
@@ -10,6 +12,7 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Origin;
+import sh.crit.e2d.snapshot.internal.config.StoreSlot;
 import sh.crit.e2d.snapshot.internal.incremental.chain.Chain;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.incremental.replay.Point;
@@ -23,8 +26,9 @@ import sh.crit.e2d.spi.storage.StoredObject;
  * to which the cluster has moved, or in its diverged backups.
  *
  * @param key the configuration key that names the store
+ * @param slot empty for another cluster's store, which is only read
  */
-record LaterData(Points points, ChunkStore chunks, String key) {
+record LaterData(Points points, ChunkStore chunks, String key, Optional<StoreSlot> slot) {
   /** Returns the question to the operator if an automatic restore would pass over such data. */
   Optional<String> question(Catalog catalog, Listing listing, Point newest) throws E2dException {
     Optional<OwnerRecord.History> history = listing.history();
@@ -32,9 +36,30 @@ record LaterData(Points points, ChunkStore chunks, String key) {
       return Optional.empty();
     }
     OwnerRecord record = OwnerRecord.inForce(new OwnerObject(chunks).read(catalog), history.get());
-    return record.movedTo().isEmpty()
-        ? afterRollback(catalog, listing, history.get(), newest)
-        : Optional.of(afterMove(record, newest));
+    if (!record.movedTo().isEmpty()) {
+      return Optional.of(afterMove(record, newest));
+    }
+    Optional<String> rollback = afterRollback(catalog, listing, history.get(), newest);
+    return Stream.concat(
+            slot
+                .filter(own -> !own.partner().isNamedIn(record))
+                .map(any -> ofOtherPair(catalog, record, newest))
+                .stream(),
+            rollback.stream())
+        .reduce((one, other) -> one + ". Also, " + other);
+  }
+
+  private String ofOtherPair(Catalog catalog, OwnerRecord record, Point newest) {
+    String partners =
+        String.join(" and ", new TreeSet<>(record.partners().values())).replaceAll("\\p{C}", "?");
+    return ("%s has the backups of %s, which had %s, unlike these nodes. If they are for another cluster, give them another %s;"
+            + " if that cluster is lost, restore it from this store: e2d restore %s")
+        .formatted(
+            catalog.url(),
+            record.owner().describe(),
+            partners.isEmpty() ? "no other store" : "its other store at " + partners,
+            key,
+            newest.id());
   }
 
   private String afterMove(OwnerRecord record, Point newest) {

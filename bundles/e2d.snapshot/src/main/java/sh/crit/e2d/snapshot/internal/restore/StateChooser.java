@@ -226,7 +226,7 @@ final class StateChooser {
         : listing.bestFirst();
   }
 
-  private static Offer offer(Point point) {
+  static Offer offer(Point point) {
     Entry base = point.chain().base();
     // A backup whose data differs from the majority's is offered with Raft term 1, so that it ranks
     // below every backup of the same cluster that another node offers from its own store.

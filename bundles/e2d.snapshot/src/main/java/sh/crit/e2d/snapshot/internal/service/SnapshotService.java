@@ -50,7 +50,7 @@ import sh.crit.e2d.snapshot.internal.store.RestoreSource;
 import sh.crit.e2d.snapshot.internal.store.StoreOutlook;
 
 /** Implements the backup commands. Each opens the backup store, does its work and closes it. */
-public final class SnapshotService implements Snapshots {
+public sealed class SnapshotService implements Snapshots permits PairedSnapshots {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
 
   private final KnownStore known;
@@ -84,6 +84,15 @@ public final class SnapshotService implements Snapshots {
     this.clock = clock;
     this.runner = runner;
     this.damage = new DamagedChanges(known, tools.chains(), this::safeguard);
+  }
+
+  SnapshotService(SnapshotService same) {
+    this.known = same.known;
+    this.tools = same.tools;
+    this.status = same.status;
+    this.clock = same.clock;
+    this.runner = same.runner;
+    this.damage = same.damage;
   }
 
   @Override

@@ -65,7 +65,7 @@ public record StoreRounds(
           new Job(
               "restore test",
               interval,
-              BEFORE_FIRST_TEST_RESTORE,
+              BEFORE_FIRST_TEST_RESTORE.multipliedBy(settings.slot().isSecond() ? 2 : 1),
               scheduler::leads,
               testRestore,
               t -> {}));

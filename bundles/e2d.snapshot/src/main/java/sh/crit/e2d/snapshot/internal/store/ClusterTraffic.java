@@ -25,7 +25,9 @@ public final class ClusterTraffic {
   private volatile Supplier<Map<String, String>> others = Map::of;
 
   public ClusterTraffic(BackupSettings settings, Supplier<String> name, InstantSource clock) {
-    this.own = new StoreTraffic(settings.url(), settings.files().storeTraffic(), clock);
+    this.own =
+        new StoreTraffic(
+            settings.url(), settings.slot().own(settings.files().storeTraffic()), clock);
     this.name = name;
     this.clock = clock;
   }

@@ -29,7 +29,7 @@ public record KnownStore(
     InstantSource clock) {
   public static KnownStore of(
       String url, Stores stores, BackupSettings settings, InstantSource clock) {
-    UsedStores used = new UsedStores(settings.files().seenBackups(), url);
+    UsedStores used = new UsedStores(settings.slot().own(settings.files().seenBackups()), url);
     BackupStatus status = new BackupStatus(url, settings.interval(), settings.auto(), clock);
     return new KnownStore(
         url,

@@ -34,6 +34,11 @@ public final class Stores {
     return new Stores(providers, traffic::counted, key);
   }
 
+  /** Returns a view of the same plugins, whose error messages mention this configuration key. */
+  public Stores namedBy(String other) {
+    return new Stores(providers, wrapper, other);
+  }
+
   /** Returns a view of the same plugins, whose directory stores leave disk space free for etcd. */
   public Stores sparing(LocalDisks disks) {
     return new Stores(

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -34,10 +35,15 @@ class BackupSettingsTest {
     values.putAll(
         Map.of("intervalMillis", 300_000L, "drillIntervalMillis", 0L, "deltaIntervalMillis", 0L));
     values.putAll(Map.of("keepAllMillis", 3_600_000L, "keepHourlyMillis", 86_400_000L));
+    values.put("secondary", "");
     values.putAll(Map.of("keepDailyMillis", 2_592_000_000L, "keepAtLeast", 3));
   }
 
   private BackupSettings read() throws E2dException {
+    return stores().getFirst();
+  }
+
+  private List<BackupSettings> stores() throws E2dException {
     return BackupSettings.of(
         (SnapshotConfig)
             Proxy.newProxyInstance(

@@ -25,6 +25,7 @@ import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.config.FileSettings;
 import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
+import sh.crit.e2d.snapshot.internal.config.StoreSlot;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
@@ -107,7 +108,8 @@ final class SiteNode {
         files.database(),
         Optional.empty(),
         FileSettings.OFF,
-        InheritedEncryption.DECIDED);
+        InheritedEncryption.DECIDED,
+        StoreSlot.only());
   }
 
   private void turn(Timing core) {

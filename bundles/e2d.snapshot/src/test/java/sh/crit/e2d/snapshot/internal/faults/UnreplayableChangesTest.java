@@ -28,6 +28,7 @@ import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.config.FileSettings;
 import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
+import sh.crit.e2d.snapshot.internal.config.StoreSlot;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.store.Disks;
 import sh.crit.e2d.snapshot.internal.store.NodeParts;
@@ -157,7 +158,8 @@ class UnreplayableChangesTest {
             new NodeFiles(dir.resolve("data")).database(),
             Optional.empty(),
             FileSettings.OFF,
-            InheritedEncryption.DECIDED),
+            InheritedEncryption.DECIDED,
+            StoreSlot.only()),
         new NodeParts(
             stores,
             etcd,

@@ -26,6 +26,7 @@ import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.config.FileSettings;
 import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
+import sh.crit.e2d.snapshot.internal.config.StoreSlot;
 import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.incremental.recorder.Recorder;
@@ -145,7 +146,8 @@ final class World {
             new NodeFiles(dir.resolve("data")).database(),
             Optional.empty(),
             FileSettings.OFF,
-            InheritedEncryption.DECIDED),
+            InheritedEncryption.DECIDED,
+            StoreSlot.only()),
         new NodeParts(
             through,
             etcd,

@@ -27,6 +27,7 @@ import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.config.FileSettings;
 import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
+import sh.crit.e2d.snapshot.internal.config.StoreSlot;
 import sh.crit.e2d.snapshot.internal.incremental.chain.Chain;
 import sh.crit.e2d.snapshot.internal.incremental.chain.Chains;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
@@ -98,7 +99,8 @@ public final class DeltaBench implements AutoCloseable {
             new NodeFiles(dir.resolve("node")).database(),
             Optional.empty(),
             FileSettings.OFF,
-            InheritedEncryption.DECIDED),
+            InheritedEncryption.DECIDED,
+            StoreSlot.only()),
         new NodeParts(
             stores,
             client.cluster(),

@@ -36,7 +36,7 @@ class SnapshotGuardTest {
   private final byte[] database = new byte[9_000_001];
   private final ByteArrayOutputStream stored = new ByteArrayOutputStream();
   private final Sender member = new Sender();
-  private final SpooledSnapshot snapshot = new SpooledSnapshot(member);
+  private final SpooledSnapshot snapshot = new SpooledSnapshot(member, () -> sent = true);
   private Failures.Attempt<Long> inUse = () -> 0L;
   private long growth;
   private long quotaLeft = 1000;
@@ -85,6 +85,9 @@ class SnapshotGuardTest {
     }
   }
 
+  private volatile boolean sent;
+  private boolean awaited;
+
   @BeforeEach
   void begin(@TempDir Path dir) {
     new Random(1).nextBytes(database);
@@ -93,7 +96,8 @@ class SnapshotGuardTest {
         new SnapshotGuard(
             snapshot,
             this::status,
-            new SnapshotGuard.SpoolSpace(spool, () -> spare, database.length));
+            new SnapshotGuard.SpoolSpace(spool, () -> spare, database.length),
+            () -> awaited);
   }
 
   private MemberStatus status() throws E2dException {
@@ -156,9 +160,23 @@ class SnapshotGuardTest {
   void aStalledStoreReleasesTheMemberAndGetsAllLater() throws IOException {
     pass(1, 1000);
     pass(1, 0);
-    assertTrue(member.closed);
+    assertTrue(member.closed && sent);
     assertEquals(0, spool.toFile().list().length);
     assertArrives();
+  }
+
+  @Test
+  void aSlowStoreDelaysTheOtherForAMinute() throws IOException {
+    spare = 0;
+    pass(100, 10);
+    awaited = true;
+    pass(59, 10);
+    assertFalse(sent);
+
+    pass(2, 10);
+
+    assertTrue(sent);
+    assertFails("the other store has waited a minute");
   }
 
   @Test

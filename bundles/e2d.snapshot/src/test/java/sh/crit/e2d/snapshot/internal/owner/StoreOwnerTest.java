@@ -443,7 +443,8 @@ class StoreOwnerTest {
             "",
             new OwnerState.Current(),
             new EtcdStart.Unchecked(first.timing.millis()),
-            Set.of());
+            Set.of(),
+            Optional.empty());
     Participant stale =
         new Participant(
             ClusterInstance.of(0xc1, 3, "n1"),

@@ -35,6 +35,7 @@ import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.config.FileSettings;
 import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
+import sh.crit.e2d.snapshot.internal.config.StoreSlot;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
@@ -128,7 +129,8 @@ final class SingleNode implements Timing, AutoCloseable {
         files.database(),
         Optional.empty(),
         FileSettings.OFF,
-        InheritedEncryption.DECIDED);
+        InheritedEncryption.DECIDED,
+        StoreSlot.only());
   }
 
   private static EtcdConfig config(Path dataDir, EtcdBinaries binaries) {

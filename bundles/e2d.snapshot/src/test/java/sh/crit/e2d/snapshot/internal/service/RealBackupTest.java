@@ -25,6 +25,7 @@ import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.config.FileSettings;
 import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
+import sh.crit.e2d.snapshot.internal.config.StoreSlot;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.store.Disks;
@@ -70,7 +71,8 @@ class RealBackupTest {
             new NodeFiles(dataDir).database(),
             Optional.empty(),
             FileSettings.OFF,
-            InheritedEncryption.DECIDED),
+            InheritedEncryption.DECIDED,
+            StoreSlot.only()),
         new NodeParts(
             stores,
             parts,

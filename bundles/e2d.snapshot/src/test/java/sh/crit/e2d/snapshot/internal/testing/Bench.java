@@ -23,6 +23,7 @@ import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.config.FileSettings;
 import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
+import sh.crit.e2d.snapshot.internal.config.StoreSlot;
 import sh.crit.e2d.snapshot.internal.keys.KeyRing;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
@@ -60,6 +61,7 @@ public final class Bench {
   public Duration deltaInterval = Duration.ZERO;
   public Optional<String> restoreFrom = Optional.empty();
   public InheritedEncryption inheritance = InheritedEncryption.DECIDED;
+  public StoreSlot slot = StoreSlot.only();
   public String name = "n1";
   public boolean leads = true;
   public boolean companion;
@@ -137,7 +139,8 @@ public final class Bench {
         new NodeFiles(temporary).database(),
         restoreFrom,
         controlPlane,
-        inheritance);
+        inheritance,
+        slot);
   }
 
   /** Creates a node in its state after a start. */
@@ -174,6 +177,15 @@ public final class Bench {
 
   /** Takes a turn in the ownership of the store, as core does. */
   public Ownership.Verdict turn(BackupNode node, Participant.Role role) {
+    try {
+      return node.ownership().turn(participant(role)).verdict();
+    } catch (E2dException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** Describes this node as core does. */
+  public Participant participant(Participant.Role role) {
     ClusterInstance instance =
         ClusterInstance.of(role == Participant.Role.EMPTY ? 0 : etcd.clusterId, etcd.term, name)
             .on(Map.of(name, ""));
@@ -188,15 +200,7 @@ public final class Bench {
             Map.of(name, fingerprint),
             nearby,
             otherStores);
-    try {
-      return node.ownership()
-          .turn(
-              new Participant(
-                  instance, role, Participant.Intent.CLAIM, place, Participant.Past.NONE))
-          .verdict();
-    } catch (E2dException e) {
-      throw new AssertionError(e);
-    }
+    return new Participant(instance, role, Participant.Intent.CLAIM, place, Participant.Past.NONE);
   }
 
   /** Takes turns until the owner has answered, or has had its time. */

@@ -15,6 +15,7 @@ import sh.crit.e2d.core.internal.engine.EngineConfig;
 import sh.crit.e2d.core.internal.engine.EngineState;
 import sh.crit.e2d.core.internal.engine.observe.MemberNames;
 import sh.crit.e2d.core.internal.engine.observe.MemberNodes;
+import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.ClusterReading;
 import sh.crit.e2d.internal.cluster.DataDescriptor;
 import sh.crit.e2d.internal.cluster.HexId;
@@ -46,11 +47,24 @@ record Participants(EngineConfig config, EngineState at, OwnerParts parts, Membe
       fingerprints.put(host.address(), host.fingerprint());
     }
     fingerprints.put(own().address(), parts.fingerprint());
-    return known.participant(
-        ClusterInstance.of(cluster, term, at.seen().self().name()).on(machines),
-        place(cluster, fingerprints),
-        nodes.states(),
-        at.decision().start());
+    Participant me =
+        known.participant(
+            ClusterInstance.of(cluster, term, at.seen().self().name()).on(machines),
+            place(cluster, fingerprints),
+            nodes.states(),
+            at.decision().start());
+    return cluster == 0 ? me.with(me.past().withChosen(chosen())) : me;
+  }
+
+  /** Returns the cluster whose backup the operator has chosen, on this node or on another. */
+  private Optional<String> chosen() {
+    return Stream.concat(
+            at.seen().backup().value().stream(),
+            nodes.present().flatMap(node -> node.backup().stream()))
+        .filter(BackupState::isChosen)
+        .flatMap(store -> store.newest().stream())
+        .map(offer -> ClusterInstance.of(offer.clusterId(), 0, "").cluster())
+        .findFirst();
   }
 
   /**

@@ -48,7 +48,10 @@ public record StoreOperation(NodeControl control) {
             .orElse("its current owner");
     List<String> effects =
         List.of(
-            control.config().backupUrl() + " is taken from " + owner,
+            control.config().stores()
+                + (control.config().secondaryUrl().isEmpty() ? " is" : " are")
+                + " taken from "
+                + owner,
             "this command does not stop that cluster; if it is still"
                 + " running, both clusters will accept writes (split brain)",
             seen.etcd()
