@@ -2,13 +2,13 @@ package sh.crit.e2d.storage.s3.internal;
 
 import java.net.URI;
 import java.net.URISyntaxException;
-import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.internal.snapshot.S3UrlSyntax;
 import sh.crit.e2d.spi.storage.ObjectNames;
 import sh.crit.e2d.spi.storage.ObjectUrl;
 
@@ -25,7 +25,6 @@ import sh.crit.e2d.spi.storage.ObjectUrl;
 record Location(
     String base, String bucket, String folder, String newest, Optional<URI> spaces, String query) {
   private static final String DEFAULT_KEY = "etcd.snapshot";
-  private static final Pattern BUCKET = Pattern.compile("[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]");
   private static final Pattern SPACES =
       Pattern.compile("([a-z0-9-]+)\\.digitaloceanspaces\\.com", Pattern.CASE_INSENSITIVE);
 
@@ -46,7 +45,7 @@ record Location(
       throw new E2dException(
           ErrorCode.BAD_CONFIGURATION,
           "storage.s3",
-          "snapshot.file",
+          "URL",
           "the URL contains an @, so it may contain a password; credentials belong"
               + " in the environment, see E2D_AWS_ACCESS_KEY and E2D_DO_SPACES_KEY");
     }
@@ -92,22 +91,14 @@ record Location(
   private static Location within(
       String url, String base, String bucket, String path, Optional<URI> spaces)
       throws E2dException {
-    if (!BUCKET.matcher(bucket).matches()) {
-      throw refused(
-          url,
-          "has no valid bucket name; a name has 3 to 63 lowercase"
-              + " letters, digits, dots, hyphens and underscores");
-    }
     String key = path.startsWith("/") ? path.substring(1) : path;
+    try {
+      S3UrlSyntax.checkObject(bucket, key);
+    } catch (IllegalArgumentException e) {
+      throw refused(url, e.getMessage());
+    }
     int slash = key.lastIndexOf('/');
     String folder = key.substring(0, slash + 1);
-    boolean odd =
-        slash >= 0
-            && Arrays.stream(key.substring(0, slash).split("/", -1))
-                .anyMatch(w -> w.isEmpty() || w.equals(".") || w.equals(".."));
-    if (odd) {
-      throw refused(url, "must not have an empty segment, a . or a .. between its slashes");
-    }
     String newest = slash + 1 == key.length() ? DEFAULT_KEY : key.substring(slash + 1);
     ObjectNames.check(newest);
     return new Location(base, bucket, folder, newest, spaces, "");

@@ -9,6 +9,9 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
@@ -23,10 +26,10 @@ import sh.crit.e2d.spi.storage.Upload;
 @Tag("long")
 class MemoryTest {
   private static final int BLOCK = 1 << 20;
-  private static final int BLOCKS = 300;
+  private static final int BLOCKS = 150;
 
   @Test
-  void aSmallHeapMovesALargeObject(S3Server server) throws Exception {
+  void aSmallHeapMovesTwoLargeObjectsAtATime(S3Server server) throws Exception {
     ProcessBuilder builder =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin/java").toString(),
@@ -34,25 +37,34 @@ class MemoryTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 Mover.class.getName(),
+                S3Server.endpoint(server.port()).toString(),
                 "s3://" + server.bucket() + "/large",
-                S3Server.endpoint(server.port()).toString())
+                "s3://" + server.bucket() + "/large")
             .redirectErrorStream(true);
     Process mover = builder.start();
     String said = new String(mover.getInputStream().readAllBytes(), UTF_8);
 
     assertTrue(mover.waitFor(1, TimeUnit.MINUTES));
     assertEquals(0, mover.exitValue(), said);
-    assertTrue(said.contains("the same"), said);
+    assertEquals(2, said.lines().filter("the same"::equals).count(), said);
   }
 
-  /** Writes an object of unknown length and reads it again. */
+  /** Writes an object of unknown length to each of two stores, and reads it again. */
   static final class Mover {
     public static void main(String[] arguments) throws Exception {
+      try (ExecutorService threads = Executors.newCachedThreadPool()) {
+        Future<String> second = threads.submit(() -> move(arguments[0], arguments[2]));
+        System.out.println(move(arguments[0], arguments[1]));
+        System.out.println(second.get());
+      }
+    }
+
+    private static String move(String endpoint, String url) throws Exception {
       Map<String, String> environment = S3Server.ENVIRONMENT;
-      S3Settings settings = S3Settings.of("", arguments[1], true);
+      S3Settings settings = S3Settings.of("", endpoint, true);
       try (S3Store store =
           S3Store.open(
-              Location.parse(arguments[0]),
+              Location.parse(url),
               settings,
               environment,
               new S3Connection(new Proxies(Map.of())),
@@ -76,7 +88,7 @@ class MemoryTest {
           }
         }
         boolean same = size == (long) BLOCK * BLOCKS && read.getValue() == written.getValue();
-        System.out.println(same ? "the same" : "something else, " + size + " bytes");
+        return same ? "the same" : "something else, " + size + " bytes";
       }
     }
   }

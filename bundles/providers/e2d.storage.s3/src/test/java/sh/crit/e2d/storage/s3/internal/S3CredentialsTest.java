@@ -1,5 +1,6 @@
 package sh.crit.e2d.storage.s3.internal;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,15 +11,21 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -270,6 +277,39 @@ class S3CredentialsTest {
       assertEquals(List.of("AKFAR us-east-1"), other.asked.stream().distinct().toList());
       assertEquals(List.of(), cloud.asked);
       assertEquals(List.of(), cloud.stsRequests);
+    }
+  }
+
+  @Test
+  void aServerThatHangsDoesNotDelayAnotherWithOtherCredentials() throws Exception {
+    String profile = "[far]\naws_access_key_id = AKFAR\naws_secret_access_key = x\n";
+    Path file = Files.writeString(dir.resolve("credentials"), profile);
+    property("aws.sharedCredentialsFile", file.toString());
+    property("aws.accessKeyId", "AKNEAR");
+    property("aws.secretAccessKey", Cloud.SECRET);
+    S3Storage storage = new S3Storage(settings());
+    int hanging = 20;
+    try (Cloud other = new Cloud();
+        FaultyLine line = new FaultyLine(URI.create(other.url()).getPort());
+        ExecutorService threads = Executors.newCachedThreadPool();
+        Store far =
+            storage.open(
+                S3 + "?pathStyle=true&profile=far&endpoint=" + S3Server.endpoint(line.port()));
+        Store near = storage.open(S3)) {
+      assertTrue(far.find("a").isEmpty());
+      line.hangs = true;
+      List<Future<?>> waiting =
+          Stream.<Future<?>>generate(() -> threads.submit(() -> far.find("a")))
+              .limit(hanging)
+              .toList();
+      await().atMost(Duration.ofSeconds(30)).until(() -> line.faults.get() == hanging);
+
+      assertTrue(near.find("a").isEmpty());
+
+      assertTrue(waiting.stream().noneMatch(Future::isDone));
+      assertEquals(List.of("AKNEAR us-east-1"), cloud.asked.stream().distinct().toList());
+      assertEquals(List.of("AKFAR us-east-1"), other.asked.stream().distinct().toList());
+      threads.shutdownNow();
     }
   }
 
