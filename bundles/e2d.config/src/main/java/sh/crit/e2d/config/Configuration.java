@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import sh.crit.e2d.common.etcd.EtcdQuota;
 import sh.crit.e2d.config.ValueTypes.Listener;
 import sh.crit.e2d.config.internal.values.EtcdFlags;
+import sh.crit.e2d.config.internal.values.S3Scope;
 import sh.crit.e2d.internal.cluster.Measurements.Timers;
 
 /**
@@ -24,9 +24,6 @@ import sh.crit.e2d.internal.cluster.Measurements.Timers;
  *     default: the cluster size, and whether backups are encrypted
  */
 public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
-  private static final Pattern SPACES =
-      Pattern.compile("https://[^/]+\\.digitaloceanspaces\\.com(/|$)", Pattern.CASE_INSENSITIVE);
-
   public Configuration {
     values = Map.copyOf(values);
     undecided = Set.copyOf(undecided);
@@ -90,9 +87,10 @@ public record Configuration(Map<Key<?>, Object> values, Set<Key<?>> undecided) {
         get(Keys.ALLOW_PLAINTEXT));
   }
 
-  /** Whether the URL of the backup store points to DigitalOcean Spaces. */
+  /** Whether the keys below {@code snapshot.s3} are meant for DigitalOcean Spaces. */
   public boolean inSpaces() {
-    return get(Keys.SNAPSHOT_FILE).filter(url -> SPACES.matcher(url).lookingAt()).isPresent();
+    return get(Keys.SNAPSHOT_FILE).filter(S3Scope::isSpace).isPresent()
+        && get(Keys.SNAPSHOT_SECONDARY).filter(S3Scope::isPlainS3).isEmpty();
   }
 
   @Override

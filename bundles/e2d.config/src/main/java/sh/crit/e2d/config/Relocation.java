@@ -15,6 +15,8 @@ import sh.crit.e2d.config.internal.model.Exporter;
 import sh.crit.e2d.config.internal.model.GivenValue;
 import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.Address;
+import sh.crit.e2d.config.internal.values.S3Scope;
+import sh.crit.e2d.config.internal.values.Syntax;
 import sh.crit.e2d.config.internal.yaml.DocumentWriter;
 
 /**
@@ -121,12 +123,14 @@ public final class Relocation {
     draft.remove(Keys.HOST);
     place.host().ifPresent(host -> draft.set(Keys.HOST, Exporter.text(host)));
     draft.set(Keys.DATA_DIR, Exporter.text(place.dataDir()));
+    S3Scope.narrow(draft, place.store());
     draft.set(Keys.SNAPSHOT_FILE, Exporter.text(place.store()));
     for (Key<?> key : LISTENERS) {
       listener(draft, key, place.host());
     }
     discovery(draft, place.peers(), notes);
     certificates(draft, notes);
+    secondStore(draft, notes);
     otherStores(draft, notes);
     etcd(draft, notes);
     Set<String> files = new TreeSet<>();
@@ -244,6 +248,21 @@ public final class Relocation {
     }
     notes.add(
         "the node issues its certificates itself, because the old ones are for other machines; add any other names to tls.serverNames");
+  }
+
+  /**
+   * Turns the second store off, because a trial restore must not write to the real cluster's. If
+   * the key were merely removed, a machine that remembers that store would keep using it.
+   */
+  private void secondStore(Draft draft, List<String> notes) {
+    String url = text(Keys.SNAPSHOT_SECONDARY);
+    if (!url.isEmpty() && !Syntax.isOff(url)) {
+      draft.set(Keys.SNAPSHOT_SECONDARY, Exporter.text("off"));
+      notes.add(
+          "snapshot.secondary is off until you set it again; backups also went to "
+              + url
+              + ", which may have newer ones");
+    }
   }
 
   /**

@@ -21,6 +21,7 @@ import sh.crit.e2d.config.internal.model.Problems;
 import sh.crit.e2d.config.internal.values.Interpreter;
 import sh.crit.e2d.config.internal.values.LocalHostAddresses;
 import sh.crit.e2d.config.internal.values.ProvidedTypes;
+import sh.crit.e2d.config.internal.values.S3Scope;
 
 /**
  * The settings that a command needs to read a backup store without a running node. Only the backup
@@ -50,6 +51,8 @@ public record StoreAccess(ConfigurationSource source, Optional<String> url, Opti
     Draft draft = new Draft();
     ConfigurationLoader.readSource(source, draft, problems);
     new EnvironmentReader(environment, draft, problems).read();
+    url.or(() -> draft.scalar(Keys.SNAPSHOT_FILE).map(GivenValue.Scalar::text))
+        .ifPresent(text -> S3Scope.narrow(draft, text));
     url.ifPresent(text -> set(draft, Keys.SNAPSHOT_FILE, "--url", text));
     key.ifPresent(file -> setKey(draft, file));
     draft.values().keySet().stream()

@@ -122,6 +122,17 @@ class RelocationTest {
   }
 
   @Test
+  void theSecondStoreIsExportedButNotUsedAfterARestore() throws Exception {
+    String document = export("", Map.of("E2D_SNAPSHOT_SECONDARY", "s3://far/etcd")).document();
+    assertTrue(document.contains("secondary: s3://far/etcd"), document);
+
+    Relocation.Moved moved = Relocation.of(document).to(place(null, null));
+
+    assertEquals(Optional.empty(), Relocation.check(moved.document()).get(Keys.SNAPSHOT_SECONDARY));
+    assertTrue(moved.notes().toString().contains("s3://far/etcd"), moved.notes().toString());
+  }
+
+  @Test
   void aStandbyBecomesAClusterOfItsOwn() throws Exception {
     Configuration moved = Relocation.check(move("follow: s3://east/etcd", null, null).document());
 

@@ -101,6 +101,26 @@ class RememberedSettingsTest {
   }
 
   @Test
+  void theSecondStoreIsKeptWithItsS3SettingsUntilItIsOff() throws IOException {
+    String first = "snapshot.file: /b/k";
+    Configuration both = start(List.of(first, "snapshot.secondary: s3://far/k", GIVEN.get(2)));
+    assertEquals(both, start(List.of(first)));
+    assertEquals(both, start(List.of()));
+    start(List.of(first, "snapshot.secondary: off"));
+    assertEquals(Optional.empty(), start(List.of()).get(Keys.SNAPSHOT_SECONDARY));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"snapshot.file: off", "snapshot.file: s3://far/k"})
+  void aRememberedSecondStoreGivesWayToTheFirst(String line) throws IOException {
+    start(List.of("snapshot.file: /b/k", "snapshot.secondary: s3://far/k"));
+    assertEquals(List.of(), load(KEY, List.of(line)).warnings());
+    assertEquals(Optional.empty(), start(List.of(line)).get(Keys.SNAPSHOT_SECONDARY));
+    assertEquals(
+        Optional.empty(), start(List.of("snapshot.file: /b/k")).get(Keys.SNAPSHOT_SECONDARY));
+  }
+
+  @Test
   void aDefaultIsNotRemembered() throws IOException {
     start(List.of());
     assertEquals(Set.of(Keys.CLUSTER_SIZE, Keys.SNAPSHOT_ENCRYPTION), start(List.of()).undecided());

@@ -5,14 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
+import sh.crit.e2d.config.Configuration;
 import sh.crit.e2d.config.ConfigurationLoader;
 import sh.crit.e2d.config.ConfigurationProblem;
+import sh.crit.e2d.config.Key;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.StorageOffers;
-import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.launcher.internal.framework.BundleOffers;
 import sh.crit.e2d.launcher.internal.framework.InstallLayout;
 
@@ -25,9 +28,8 @@ import sh.crit.e2d.launcher.internal.framework.InstallLayout;
  * @param plugins a description of the plugins directory, for error messages
  */
 record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
-  private static final String TYPE = "discovery.type";
-  private static final String FILE = "snapshot.file";
-  private static final String STARTS = "the node starts anyway, because it has data";
+  private static final String ANYWAY = "the node starts anyway";
+  private static final String STARTS = ANYWAY + ", because it has data";
 
   static AvailableTypes by(InstallLayout layout) throws E2dException {
     try {
@@ -68,16 +70,18 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
 
   /**
    * Returns a warning for the discovery type and for each storage scheme that is configured, but
-   * that no bundle provides. Used for a node that has data, and therefore starts anyway.
+   * that no bundle provides. Used for a node that starts anyway, because it has data or lacks only
+   * the plugin of its second store.
    */
-  List<ConfigurationProblem> missing(String type, Set<String> named, LoadResult read) {
+  List<ConfigurationProblem> missing(String type, Set<String> named, LoadResult.Loaded read) {
     List<ConfigurationProblem> missing = new ArrayList<>();
     if (!type.equals("static") && !names().contains(type)) {
-      missing.add(problem(read, TYPE, type, String.join(", ", names())));
+      missing.add(problem(read, Keys.DISCOVERY_TYPE, type, String.join(", ", names())));
     }
     named.stream()
         .filter(scheme -> !serves(scheme))
-        .map(scheme -> problem(read, FILE, scheme, String.join(", ", schemes)))
+        .map(scheme ->
+            problem(read, keyOf(scheme, read.configuration()), scheme, String.join(", ", schemes)))
         .forEach(missing::add);
     return missing;
   }
@@ -93,16 +97,24 @@ record AvailableTypes(Set<String> types, Set<String> schemes, String plugins) {
         .toList();
   }
 
-  private ConfigurationProblem problem(LoadResult read, String key, String name, String offered) {
-    ValueOrigin origin =
-        read instanceof LoadResult.Loaded loaded ? loaded.origin(key) : new ValueOrigin("", 0, key);
+  /** Returns the key of the backup store that needs a scheme, which may include a host. */
+  private static Key<?> keyOf(String scheme, Configuration read) {
+    Predicate<String> needs = url -> url.startsWith(scheme.contains(":") ? scheme : scheme + ":");
+    return read.get(Keys.SNAPSHOT_FILE).filter(needs).isEmpty()
+            && read.get(Keys.SNAPSHOT_SECONDARY).filter(needs).isPresent()
+        ? Keys.SNAPSHOT_SECONDARY
+        : Keys.SNAPSHOT_FILE;
+  }
+
+  private ConfigurationProblem problem(
+      LoadResult.Loaded read, Key<?> key, String name, String offered) {
     return new ConfigurationProblem(
         ErrorCode.BAD_CONFIGURATION,
-        origin,
+        read.origin(key),
         "'"
             + name
             + "': no bundle provides it; "
-            + STARTS
+            + (key.equals(Keys.SNAPSHOT_SECONDARY) ? ANYWAY : STARTS)
             + ", and waits for a plugin ("
             + plugins
             + "); available: "

@@ -24,6 +24,7 @@ import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.PluginSettings;
 import sh.crit.e2d.config.Preflight;
+import sh.crit.e2d.config.ValueOrigin;
 import sh.crit.e2d.config.ValueTypes;
 import sh.crit.e2d.internal.files.NodeFiles;
 import sh.crit.e2d.launcher.internal.framework.InstallLayout;
@@ -192,25 +193,31 @@ final class LibraryChecker implements ConfigurationChecker {
               return true;
             });
     LoadResult any = loader.load(source, environment);
-    if (any instanceof LoadResult.Rejected) {
+    if (!(any instanceof LoadResult.Loaded loaded)) {
       return new Read(any, List.of());
     }
-    Configuration named = any.configuration();
+    Configuration named = loaded.configuration();
     String type = named.get(Keys.DISCOVERY_TYPE);
     if (type.equals("static") && rareSchemes.isEmpty()) {
       return new Read(any, List.of());
     }
     AvailableTypes offered = AvailableTypes.by(layout);
     if (hasData(named.dataDir())) {
-      List<ConfigurationProblem> missing = offered.missing(type, rareSchemes, any);
+      List<ConfigurationProblem> missing = offered.missing(type, rareSchemes, loaded);
       missing.addAll(
           AvailableTypes.tolerated(
               offered.loaderAlsoAccepting(type, loader).load(source, environment)));
       ConfigurationLoader names = loader.with(Set.of(), scheme -> true, "");
       return new Read(names.load(source, environment), missing);
     }
-    return new Read(
-        offered.loaderAcceptingOnlyAvailable(loader).load(source, environment), List.of());
+    LoadResult strict = offered.loaderAcceptingOnlyAvailable(loader).load(source, environment);
+    ValueOrigin second = loaded.origin(Keys.SNAPSHOT_SECONDARY);
+    boolean lacksOnlySecondStore =
+        strict instanceof LoadResult.Rejected
+            && strict.problems().stream().allMatch(problem -> problem.origin().equals(second));
+    return lacksOnlySecondStore
+        ? new Read(loaded, offered.missing(type, rareSchemes, loaded))
+        : new Read(strict, List.of());
   }
 
   /** Whether the node has etcd data. Discovery problems must not keep such a node from serving. */

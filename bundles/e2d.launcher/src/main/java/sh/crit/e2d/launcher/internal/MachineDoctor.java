@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -87,8 +88,11 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
     findings.add(limits.memory(configuration.quotaBytes()));
     findings.add(limits.files());
     if (configuration.get(Keys.SNAPSHOT_FILE).isPresent()) {
-      findings.addAll(ofStore(node, choice));
+      findings.addAll(ofStore(node, choice, Map.of()));
     }
+    configuration
+        .get(Keys.SNAPSHOT_SECONDARY)
+        .ifPresent(url -> findings.addAll(ofSecondStore(node, choice, url)));
     Duration wait = waitOf(call, checked.files());
     if (!wait.isZero() && configuration.requiredClusterSize() > 1) {
       context.say(
@@ -117,16 +121,25 @@ record MachineDoctor(OfflineContext context) implements OfflineCommand {
             new DiskCheck(checked.files().home(), checked.configuration().timers()).run(node));
   }
 
+  private List<Finding> ofSecondStore(String node, ConfigurationChoice choice, String url) {
+    return ofStore(node, choice, Map.of("--url", url)).stream()
+        .map(each ->
+            new Finding(
+                node, each.check(), each.result(), "second store: " + each.detail(), each.remedy()))
+        .toList();
+  }
+
   /**
-   * Checks the backup store. A failure is only a warning, because the service has other permissions
+   * Checks a backup store. A failure is only a warning, because the service has other permissions
    * than this command.
    */
-  private List<Finding> ofStore(String node, ConfigurationChoice choice) {
+  private List<Finding> ofStore(String node, ConfigurationChoice choice, Map<String, String> more) {
+    Map<String, String> flags = new HashMap<>(more);
+    flags.put("--output", "json");
     ByteArrayOutputStream answer = new ByteArrayOutputStream();
     try {
       new StandaloneCommands(context)
-          .runWithoutNode(
-              new Call("snapshot check", List.of(), Map.of("--output", "json")), choice, answer);
+          .runWithoutNode(new Call("snapshot check", List.of(), flags), choice, answer);
     } catch (E2dException e) {
       return List.of(
           new Finding(

@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.config.ConfigurationSource;
+import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.launcher.internal.framework.TestInstallation;
 import sh.crit.e2d.launcher.internal.node.ConfigurationChoice;
 
@@ -73,6 +76,29 @@ class LibraryCheckerTest {
     Files.createDirectories(role.getParent());
     Files.createFile(role);
     assertTrue(checker.check(choice(store)).needsBackups());
+  }
+
+  @Test
+  void anEmptyNodeStartsWithoutThePluginOfItsSecondStoreButCannotBeGivenSuchAStore()
+      throws Exception {
+    TestInstallation nodeService = new TestInstallation(directory.resolve("home"));
+    nodeService.bundle("files", false, false, "E2D-Storage-Schemes", "file");
+    String stores = "apiVersion: e2d.crit.sh/v1beta1\nsnapshot: {file: '%s', secondary: '%s'}";
+    ConfigurationChoice second = choice(stores.formatted("/backups/etcd", "tape://far/etcd"));
+    NextStart next = new NextStart(nodeService.layout(), Map.of(), second);
+
+    String warnings = next.validate().warnings().toString();
+    assertTrue(warnings.contains("snapshot.secondary: 'tape': no bundle provides it"), warnings);
+
+    ConfigurationSource.Edited edited =
+        new ConfigurationSource.Edited(directory.resolve("e2d.yaml"), second.text().orElseThrow());
+    String refused = next.after(edited, List.of(Keys.SNAPSHOT_SECONDARY)).problems().toString();
+    assertTrue(refused.contains("no installed storage supports"), refused);
+    assertFalse(next.after(edited, List.of(Keys.ZONE)).problems().toString().contains("tape"));
+
+    LibraryChecker checker = new LibraryChecker(nodeService.layout(), Map.of());
+    ConfigurationChoice first = choice(stores.formatted("tape://far/etcd", "/backups/etcd"));
+    assertThrows(E2dException.class, () -> checker.check(first));
   }
 
   private ConfigurationChoice choice(String line) {

@@ -18,6 +18,7 @@ record DataRisks(Configuration before, Configuration after) {
     DataRisks risks = new DataRisks(before, after);
     return Stream.of(
             risks.recoveryPoint(),
+            risks.secondStore(),
             risks.retention(),
             risks.encryption(),
             risks.bundles(),
@@ -60,6 +61,14 @@ record DataRisks(Configuration before, Configuration after) {
       loss += " Incremental backups are disabled.";
     }
     return when(now.get().compareTo(old.get()) > 0, loss);
+  }
+
+  private Optional<String> secondStore() {
+    return when(
+        keepsStore()
+            && before.get(Keys.SNAPSHOT_SECONDARY).isPresent()
+            && after.get(Keys.SNAPSHOT_SECONDARY).isEmpty(),
+        "Backups go to only one store.");
   }
 
   private Optional<String> retention() {

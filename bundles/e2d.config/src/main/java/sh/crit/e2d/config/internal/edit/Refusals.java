@@ -23,6 +23,7 @@ public final class Refusals {
       Map.of(
           Keys.CLUSTER_SIZE, "size",
           Keys.SNAPSHOT_FILE, "backup.url",
+          Keys.SNAPSHOT_SECONDARY, "backup.secondary",
           Keys.SNAPSHOT_INTERVAL, "backup.interval",
           Keys.SNAPSHOT_ENCRYPTION, "backup.encryption",
           Keys.RESTORE_FROM, "backup.restoreFrom",

@@ -7,6 +7,7 @@ import java.util.Optional;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.files.BackupKeyFile;
 import sh.crit.e2d.config.Configuration;
+import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
 import sh.crit.e2d.config.LoadResult;
 import sh.crit.e2d.config.ValueOrigin;
@@ -58,7 +59,9 @@ public record MachineChecks(
     }
     new CertificateCheck(loaded, Instant.now(), adoptsEtcd, problems).check();
     new PortRulesCheck(loaded, occasion, adoptsEtcd, problems).check();
-    backupFolder();
+    backupFolder(Keys.SNAPSHOT_FILE);
+    backupFolder(Keys.SNAPSHOT_SECONDARY);
+    secondBucket();
     keyFile();
     // If nothing runs in the current directory, use the processes of the configured one, because a
     // start adopts an etcd that was left running there.
@@ -142,20 +145,28 @@ public record MachineChecks(
   }
 
   /**
-   * Checks the backup folder. This is skipped if only other configuration keys change, because the
+   * Checks a backup folder. This is skipped if only other configuration keys change, because the
    * folder's file server may hang.
    */
-  private void backupFolder() {
-    boolean set = occasion.sets(Keys.SNAPSHOT_FILE);
+  private void backupFolder(Key<Optional<String>> key) {
+    Configuration now = loaded.configuration();
+    boolean set = occasion.sets(key);
     boolean unchanged =
-        occasion
-            .before()
-            .filter(old ->
-                old.get(Keys.SNAPSHOT_FILE).equals(loaded.configuration().get(Keys.SNAPSHOT_FILE)))
-            .isPresent();
+        occasion.before().filter(old -> old.get(key).equals(now.get(key))).isPresent();
     if ((set && !unchanged) || !(occasion instanceof Occasion.Change)) {
-      new BackupFolderCheck(problems)
-          .check(loaded.configuration(), loaded.origin(Keys.SNAPSHOT_FILE), set);
+      now.get(key)
+          .ifPresent(url ->
+              new BackupFolderCheck(problems).check(url, now.dataDir(), loaded.origin(key), set));
     }
+  }
+
+  /** Refuses a second store that cannot work only while it is being set. */
+  private void secondBucket() {
+    Key<Optional<String>> key = Keys.SNAPSHOT_SECONDARY;
+    loaded
+        .configuration()
+        .get(key)
+        .flatMap(BucketUrlCheck::problem)
+        .ifPresent(problem -> problems.add(occasion.sets(key), loaded.origin(key), problem));
   }
 }

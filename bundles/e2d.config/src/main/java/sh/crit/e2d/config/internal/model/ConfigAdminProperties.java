@@ -70,8 +70,8 @@ public final class ConfigAdminProperties {
     put(Pid.VITALS, "heartbeatMillis", timers.heartbeatMillis());
     put(Pid.VITALS, "electionMillis", timers.electionMillis());
     put(Pid.ETCD, "certificatesIssued", from.certificates().issued());
-    // The endpoint applies only to the service that snapshot.file uses (S3 or DigitalOcean Spaces),
-    // because backups may be copied to the other service.
+    // The endpoint applies either to S3 or to DigitalOcean Spaces, because backups may also go to
+    // the other service.
     put(Pid.S3, "endpoint", from.inSpaces() ? "" : from.get(Keys.S3_ENDPOINT));
     put(Pid.S3, "spacesEndpoint", from.inSpaces() ? from.get(Keys.S3_ENDPOINT) : "");
     // Nothing reads this property. It exists so that a change of the endpoint, which means another

@@ -1,6 +1,7 @@
 package sh.crit.e2d.config.internal.model;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -66,7 +67,9 @@ public final class Exporter {
     inForce
         .get(Keys.BUNDLE_PASSPHRASE_FILE)
         .ifPresent(path -> draft.set(Keys.BUNDLE_PASSPHRASE_FILE, text(path)));
-    inForce.get(Keys.SNAPSHOT_FILE).ifPresent(url -> draft.set(Keys.SNAPSHOT_FILE, text(url)));
+    for (Key<Optional<String>> key : List.of(Keys.SNAPSHOT_FILE, Keys.SNAPSHOT_SECONDARY)) {
+      inForce.get(key).ifPresent(url -> draft.set(key, text(url)));
+    }
     if (draft.has(Keys.CLIENTS)) {
       draft.set(Keys.CLIENTS, pairs(inForce.get(Keys.CLIENTS)));
     }

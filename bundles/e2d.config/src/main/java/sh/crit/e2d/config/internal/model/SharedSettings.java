@@ -19,6 +19,7 @@ public final class SharedSettings {
           Keys.HEALING,
           Keys.KEEP_VOLUMES,
           Keys.SNAPSHOT_FILE,
+          Keys.SNAPSHOT_SECONDARY,
           Keys.SNAPSHOT_INTERVAL,
           Keys.SNAPSHOT_DELTA_INTERVAL,
           Keys.SNAPSHOT_ENCRYPTION);
@@ -36,8 +37,8 @@ public final class SharedSettings {
   }
 
   /**
-   * Returns the values that this node reports to other nodes, by key name. The backup store's URL
-   * is reported only as a digest.
+   * Returns the values that this node reports to other nodes, by key name. A backup store's URL is
+   * reported only as a digest.
    */
   public static Map<String, String> of(Configuration configuration) {
     Map<String, String> shared = new TreeMap<>();
@@ -47,16 +48,20 @@ public final class SharedSettings {
         shared.put(key.fullName(), Setting.text(configuration.get(key)));
       }
     }
-    // The path of a local backup directory is not compared, because each node may have its own
-    // directory, or mount a shared one at another path.
-    shared.put(
-        Keys.SNAPSHOT_FILE.fullName(),
-        store
-            .map(url ->
-                url.startsWith("file:")
-                    ? "directory"
-                    : Sha256.of(url.getBytes(StandardCharsets.UTF_8)))
-            .orElse("none"));
+    shared.put(Keys.SNAPSHOT_FILE.fullName(), ofStore(store));
+    shared.replace(
+        Keys.SNAPSHOT_SECONDARY.fullName(), ofStore(configuration.get(Keys.SNAPSHOT_SECONDARY)));
     return shared;
+  }
+
+  /**
+   * The path of a local backup directory is not compared, because each node may have its own
+   * directory, or mount a shared one at another path.
+   */
+  private static String ofStore(Optional<String> store) {
+    return store
+        .map(url ->
+            url.startsWith("file:") ? "directory" : Sha256.of(url.getBytes(StandardCharsets.UTF_8)))
+        .orElse("none");
   }
 }

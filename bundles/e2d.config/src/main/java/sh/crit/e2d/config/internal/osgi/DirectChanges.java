@@ -86,7 +86,7 @@ record DirectChanges(List<SettingChange> all) {
   boolean changesStore() {
     return all.stream()
         .map(SettingChange::name)
-        .anyMatch(List.of("snapshot.file", "snapshot.s3.endpoint")::contains);
+        .anyMatch(List.of("snapshot.file", "snapshot.secondary", "snapshot.s3.endpoint")::contains);
   }
 
   /** The names of the keys. */

@@ -37,14 +37,18 @@ final class PropertyChanges {
           Pid.WEB.id() + " host", Keys.LISTEN_WEB,
           Pid.WEB.id() + " port", Keys.LISTEN_WEB);
 
-  /**
-   * The change that disables backups. It sets the key to off, because a node whose key is merely
-   * unset keeps using the backup store that it remembers.
-   */
-  private static final SettingChange NO_STORE =
-      new SettingChange(Keys.SNAPSHOT_FILE, "", Optional.of("off"));
+  private static final List<Key<Optional<String>>> STORES =
+      List.of(Keys.SNAPSHOT_FILE, Keys.SNAPSHOT_SECONDARY);
 
   private PropertyChanges() {}
+
+  /**
+   * Returns the change that removes a backup store. It sets the key to off, because a node whose
+   * key is merely unset keeps using the store that it remembers.
+   */
+  private static SettingChange off(Key<?> store) {
+    return new SettingChange(store, "", Optional.of("off"));
+  }
 
   /**
    * Returns the changes in one of e2d's own PIDs. An omitted property counts as unchanged.
@@ -60,7 +64,10 @@ final class PropertyChanges {
       if (expected != null && pid != Pid.SNAPSHOT) {
         throw new IllegalArgumentException("the node needs this configuration");
       }
-      return expected == null ? List.of() : List.of(NO_STORE);
+      return STORES.stream()
+          .filter(key -> expected != null && inForce.get(key).isPresent())
+          .map(PropertyChanges::off)
+          .toList();
     }
     List<SettingChange> changes = new ArrayList<>();
     for (Map.Entry<String, Object> property : actual.get().entrySet()) {
@@ -121,8 +128,8 @@ final class PropertyChanges {
           .toList();
     }
     String text = text(all.get(name)).orElseThrow();
-    if (key.equals(Keys.SNAPSHOT_FILE) && text.isBlank()) {
-      return List.of(NO_STORE);
+    if (STORES.stream().anyMatch(key::equals) && text.isBlank()) {
+      return List.of(off(key));
     } else if (key.equals(Keys.LISTEN_WEB)) {
       String host = text(all.get("host")).orElse("");
       text =

@@ -48,10 +48,10 @@ final class Providers {
   /** Returns the available storage schemes, in addition to the built-in ones. */
   Set<String> storageSchemes(Configuration inForce) {
     Set<String> schemes = declared(STORAGE, "e2d.available.storage");
-    inForce
-        .get(Keys.SNAPSHOT_FILE)
+    Stream.of(Keys.SNAPSHOT_FILE, Keys.SNAPSHOT_SECONDARY)
+        .flatMap(key -> inForce.get(key).stream())
         .filter(url -> url.contains("://"))
-        .ifPresent(url -> schemes.add(url.substring(0, url.indexOf("://"))));
+        .forEach(url -> schemes.add(url.substring(0, url.indexOf("://"))));
     return schemes;
   }
 

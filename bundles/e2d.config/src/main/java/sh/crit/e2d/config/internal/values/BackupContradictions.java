@@ -165,7 +165,12 @@ final class BackupContradictions {
     Optional<String> url =
         configuration.get(Keys.SNAPSHOT_FILE).filter(any -> values.isValid(Keys.SNAPSHOT_FILE));
     List<String> inS3 =
-        Stream.of(Keys.SNAPSHOT_FILE, Keys.BUNDLE_URL, Keys.FOLLOW, Keys.RESTORE_FROM)
+        Stream.of(
+                Keys.SNAPSHOT_FILE,
+                Keys.SNAPSHOT_SECONDARY,
+                Keys.BUNDLE_URL,
+                Keys.FOLLOW,
+                Keys.RESTORE_FROM)
             .flatMap(key -> configuration.get(key).stream())
             .filter(any -> any.startsWith("s3://"))
             .toList();

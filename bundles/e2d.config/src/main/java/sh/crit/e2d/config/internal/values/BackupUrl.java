@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -34,6 +35,9 @@ final class BackupUrl {
       Keys.all().stream().filter(key -> key.fullName().startsWith(S3_SECTION)).toList();
 
   private static final String SPACES = ".digitaloceanspaces.com";
+
+  /** The time for resolving the symbolic links in two paths. */
+  private static final Duration LINKS = Duration.ofSeconds(2);
 
   /** Matches a backup name that is valid in every kind of storage. */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9_.-]*");
@@ -119,7 +123,7 @@ final class BackupUrl {
    * Converts an absolute path, a bucket's ARN, or a URL with nonstandard slashes or case to the
    * standard URL.
    */
-  private static String normalized(String text) {
+  static String normalized(String text) {
     if (text.startsWith("/")) {
       return "file://" + text;
     }
@@ -133,8 +137,13 @@ final class BackupUrl {
    * @param configured the S3 endpoint that applies to a URL without a query; empty for Amazon's
    */
   static boolean isSame(String one, String other, Optional<URI> configured) {
-    return canonical(withoutSettings(one)).equals(canonical(withoutSettings(other)))
-        && server(one, configured).equals(server(other, configured));
+    String first = object(withoutSettings(one));
+    String second = object(withoutSettings(other));
+    if (first.startsWith("file:///") && second.startsWith("file:///")) {
+      return first.equals(second)
+          || SlowFiles.within(LINKS, () -> canonical(first).equals(canonical(second)), false);
+    }
+    return first.equals(second) && server(one, configured).equals(server(other, configured));
   }
 
   private static Optional<String> server(String url, Optional<URI> configured) {
@@ -148,17 +157,17 @@ final class BackupUrl {
         .filter(endpoint -> !endpoint.endsWith(".amazonaws.com"));
   }
 
-  private static String canonical(String url) {
-    String object =
-        decoded(url)
-            .replaceFirst("^[^/]+//[^/]+$", "$0/")
-            .replaceFirst("/$", "/" + ObjectUrl.DEFAULT_NAME);
+  private static String object(String url) {
+    return decoded(url)
+        .replaceFirst("^[^/]+//[^/]+$", "$0/")
+        .replaceFirst("/$", "/" + ObjectUrl.DEFAULT_NAME);
+  }
+
+  private static String canonical(String fileUrl) {
     try {
-      return object.startsWith("file:///")
-          ? new File(object.substring("file://".length())).getCanonicalPath()
-          : object;
+      return new File(fileUrl.substring("file://".length())).getCanonicalPath();
     } catch (IOException e) {
-      return object;
+      return fileUrl;
     }
   }
 

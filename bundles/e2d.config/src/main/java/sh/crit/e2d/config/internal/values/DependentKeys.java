@@ -58,7 +58,7 @@ final class DependentKeys {
     put(Keys.FOLLOW, SnapshotValues::follow);
     put(Keys.RESTORE_FROM, SnapshotValues::restoreFrom);
     put(Keys.SNAPSHOT_FILE, (values, key) -> new BackupUrl(key, values).url());
-    put(Keys.SNAPSHOT_SECONDARY, (values, key) -> new BackupUrl(key, values).url());
+    put(Keys.SNAPSHOT_SECONDARY, SnapshotValues::secondary);
     put(Keys.SNAPSHOT_INTERVAL, SnapshotValues::interval);
     put(Keys.SNAPSHOT_DELTA_INTERVAL, SnapshotValues::deltaInterval);
     put(Keys.SNAPSHOT_COMPRESSION, SnapshotValues::compression);

@@ -26,46 +26,67 @@ import sh.crit.e2d.internal.files.NodeFiles;
 public record RememberedSettings(NodeMemory memory) {
   /** The keys that keep their last value when they are removed from the configuration. */
   public static final List<Key<?>> KEYS =
-      List.of(Keys.CLUSTER_SIZE, Keys.SNAPSHOT_FILE, Keys.SNAPSHOT_ENCRYPTION);
+      List.of(
+          Keys.CLUSTER_SIZE, Keys.SNAPSHOT_FILE, Keys.SNAPSHOT_SECONDARY, Keys.SNAPSHOT_ENCRYPTION);
 
   /**
-   * The keys that identify the backup store. They are remembered together, because an S3 URL
+   * The keys that identify the backup stores. They are remembered together, because an S3 URL
    * without its settings would point to another server.
    */
   private static final List<Key<?>> OF_STORE =
-      Stream.concat(Stream.of(Keys.SNAPSHOT_FILE), BackupUrl.S3_KEYS.stream()).toList();
+      Stream.concat(
+              Stream.of(Keys.SNAPSHOT_FILE, Keys.SNAPSHOT_SECONDARY), BackupUrl.S3_KEYS.stream())
+          .toList();
 
   /** Adds the remembered values of the keys that the draft lacks. */
   void offer(Draft draft) {
     memory.size().recall().ifPresent(size -> offer(draft, Keys.CLUSTER_SIZE, size));
-    if (!hasUrl(draft)) {
-      memory.store().recall().stream().flatMap(String::lines).forEach(line -> offer(draft, line));
-    }
-    boolean hasStore =
-        hasUrl(draft) && !Syntax.isOff(draft.scalar(Keys.SNAPSHOT_FILE).orElseThrow().text());
+    memory.store().recall().ifPresent(lines -> offerStores(draft, lines));
+    boolean hasStore = isSet(draft, Keys.SNAPSHOT_FILE) && !isOff(draft);
     if (hasStore && memory.encryption().recall().isPresent()) {
       offer(draft, Keys.SNAPSHOT_ENCRYPTION, "true");
     }
   }
 
   /**
-   * Whether the backup store's URL is set. An empty value counts as not set, because a template
-   * produces an empty value if its variable is empty.
+   * Adds the URLs that the draft lacks, and their S3 settings. If {@code snapshot.file} is set and
+   * uses those settings, the draft alone decides them.
    */
-  private static boolean hasUrl(Draft draft) {
-    return draft.scalar(Keys.SNAPSHOT_FILE).filter(url -> !url.text().isEmpty()).isPresent();
+  private static void offerStores(Draft draft, String lines) {
+    boolean hasFirst = isSet(draft, Keys.SNAPSHOT_FILE);
+    boolean hasSecond = isSet(draft, Keys.SNAPSHOT_SECONDARY);
+    offer(draft, List.of(Keys.SNAPSHOT_FILE, Keys.SNAPSHOT_SECONDARY), lines);
+    boolean onlyOfSecond =
+        S3Scope.isPlainS3(draft, Keys.SNAPSHOT_SECONDARY)
+            && !S3Scope.isPlainS3(draft, Keys.SNAPSHOT_FILE);
+    if (!hasFirst || (!hasSecond && onlyOfSecond && !isOff(draft))) {
+      offer(draft, BackupUrl.S3_KEYS, lines);
+    }
   }
 
-  private static void offer(Draft draft, String line) {
-    for (Key<?> key : OF_STORE) {
-      if (line.startsWith(key + "=")) {
-        offer(draft, key, line.split("=", 2)[1]);
-      }
+  /**
+   * Whether a key is set. An empty value counts as not set, because a template produces an empty
+   * value if its variable is empty.
+   */
+  private static boolean isSet(Draft draft, Key<?> key) {
+    return draft.scalar(key).filter(given -> !given.text().isEmpty()).isPresent();
+  }
+
+  private static boolean isOff(Draft draft) {
+    return draft.scalar(Keys.SNAPSHOT_FILE).filter(url -> Syntax.isOff(url.text())).isPresent();
+  }
+
+  private static void offer(Draft draft, List<Key<?>> keys, String lines) {
+    for (Key<?> key : keys) {
+      lines
+          .lines()
+          .filter(line -> line.startsWith(key + "="))
+          .forEach(line -> offer(draft, key, line.split("=", 2)[1]));
     }
   }
 
   private static void offer(Draft draft, Key<?> key, String text) {
-    if (draft.scalar(key).filter(given -> !given.text().isEmpty()).isEmpty()) {
+    if (!isSet(draft, key)) {
       ValueOrigin origin = new ValueOrigin(ValueOrigin.REMEMBERED, 0, key.fullName());
       draft.set(key, new GivenValue.Scalar(text, origin));
     }
@@ -116,6 +137,7 @@ public record RememberedSettings(NodeMemory memory) {
   private static String store(LoadResult.Loaded loaded) {
     return OF_STORE.stream()
         .filter(loaded.given()::containsKey)
+        .filter(key -> !loaded.configuration().get(key).equals(Optional.empty()))
         .map(key -> key + "=" + Setting.text(loaded.configuration().get(key)))
         .collect(Collectors.joining("\n"));
   }
@@ -123,7 +145,10 @@ public record RememberedSettings(NodeMemory memory) {
   /** Returns a message saying that a key uses its remembered value, and how to change it. */
   public static String describe(LoadResult.Loaded loaded, Key<?> key) {
     String other =
-        Map.<Key<?>, String>of(Keys.SNAPSHOT_FILE, "off", Keys.SNAPSHOT_ENCRYPTION, "false")
+        Map.<Key<?>, String>of(
+                Keys.SNAPSHOT_FILE, "off",
+                Keys.SNAPSHOT_SECONDARY, "off",
+                Keys.SNAPSHOT_ENCRYPTION, "false")
             .getOrDefault(key, "another value");
     return "%s is not set, so the node keeps %s; to change that, set it to %s"
         .formatted(key, Setting.of(loaded, key).value(), other);

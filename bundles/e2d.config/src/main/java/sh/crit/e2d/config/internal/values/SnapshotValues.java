@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import sh.crit.e2d.common.text.Spelling;
 import sh.crit.e2d.config.Key;
 import sh.crit.e2d.config.Keys;
@@ -54,6 +55,35 @@ public final class SnapshotValues {
           "is the same store as snapshot.file, so the copy would write to it; give the copy another snapshot.file");
     }
     return source;
+  }
+
+  /**
+   * Reads the URL of the second store. A remembered one gives way to the keys that are set, so that
+   * it can become the first store, and {@code snapshot.file: off} turns off both.
+   */
+  static Optional<String> secondary(ValueParser values, Key<?> key) {
+    Optional<String> url = new BackupUrl(key, values).url();
+    Optional<String> conflict =
+        url.filter(any -> values.isValid(key)).flatMap(own -> conflict(values, own));
+    if (conflict.isPresent() && values.isRemembered(key)) {
+      values.draft().remove(key);
+      return Optional.empty();
+    }
+    conflict.ifPresent(message -> values.refuse(key, message));
+    return url;
+  }
+
+  private static Optional<String> conflict(ValueParser values, String secondary) {
+    if (values.get(Keys.SNAPSHOT_FILE).isEmpty()) {
+      return Optional.of(
+          "needs a first store; set snapshot.file, or set snapshot.secondary to off");
+    }
+    Optional<URI> endpoint = values.get(Keys.S3_ENDPOINT);
+    return Stream.of(Keys.SNAPSHOT_FILE, Keys.RESTORE_FROM, Keys.FOLLOW)
+        .filter(other ->
+            values.get(other).filter(url -> BackupUrl.isSame(url, secondary, endpoint)).isPresent())
+        .findFirst()
+        .map(other -> "is the same store as " + other + "; write another URL, or off");
   }
 
   /**

@@ -110,7 +110,7 @@ public record Syntax<T>(
   }
 
   /** Whether the text is {@code off} or one of its synonyms. */
-  static boolean isOff(String text) {
+  public static boolean isOff(String text) {
     return NEVER.contains(text.toLowerCase(Locale.ROOT));
   }
 }

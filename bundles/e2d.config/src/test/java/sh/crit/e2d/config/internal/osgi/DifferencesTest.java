@@ -46,4 +46,16 @@ class DifferencesTest {
 
     assertEquals(List.of(), warnings("snapshot: {file: /a/e}", "snapshot: {file: /b/e}", LATER));
   }
+
+  @Test
+  void theSecondStoreIsComparedOnlyWithNodesThatReportIt() {
+    String one = "{apiVersion: e2d.crit.sh/v1beta1, snapshot: {file: s3://bucket/one}}";
+    String both = one.replace("}}", ", secondary: s3://bucket/two}}");
+    warnings(one, both, 0);
+    assertTrue(warnings(one, both, LATER).get(0).startsWith("snapshot.secondary differs"));
+
+    Map<String, String> own = SharedSettings.of(Loading.valid(both));
+    String older = Differences.text(own).replaceFirst("snapshot.secondary=.*", "");
+    assertEquals(List.of(), differences.warnings(own, Map.of("n2", older), 2 * LATER));
+  }
 }
