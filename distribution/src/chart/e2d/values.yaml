@@ -80,6 +80,9 @@ backup:
   # The URL of the latest backup, such as s3://BUCKET/etcd.snapshot. Backups are disabled until you set it. The nodes
   # remember it, so only "off" disables them again.
   url: ""
+  # The URL in a second store, which receives its own backups. For another S3 server, add its settings to the URL; see
+  # docs/kubernetes/chart.md. Only "off" removes it again.
+  secondary: ""
   # Another cluster's backup.url, used read-only. A new cluster starts as a copy of that cluster.
   restoreFrom: ""
   # The interval of full backups, such as 30m. "auto" takes them as needed. Incremental backups are taken in between.

@@ -14,6 +14,7 @@
 {{- $companyValues := "tls.certManager.issuerRef, or tls.serverSecret and tls.peerSecret" -}}
 {{- $hasKey := or $v.backup.keySecret (and $v.tls.enabled (not $company)) -}}
 {{- $encrypts := kindIs "bool" $v.backup.encryption | ternary $v.backup.encryption $v.backup.keySecret -}}
+{{- $secondary := eq (toString $v.backup.secondary) "off" | ternary "" $v.backup.secondary -}}
 {{- range list
       (list $v.backup.encryption "backup.encryption" $hasKey "a CA key, which these pods lack, or a key in backup.keySecret")
       (list $company "a company CA in tls" $v.tls.enabled "tls.enabled")
@@ -40,6 +41,8 @@
       (list ($v.companion).extraPaths "companion.extraPaths" ($v.companion).saveFiles "companion.saveFiles")
       (list (include "e2d.companion" .) "companion.of" $v.backup.url "backup.url")
       (list $config.bundle "config.bundle" $v.backup.url "backup.url")
+      (list $secondary "backup.secondary" $v.backup.url "backup.url")
+      (list $secondary "backup.secondary" (list $v.backup.url $v.backup.restoreFrom $v.standby.follow | has $secondary | not) "another store than backup.url, backup.restoreFrom and standby.follow")
       (list $v.backup.restoreFrom "backup.restoreFrom" (and $v.backup.url (ne (toString $v.backup.url) (toString $v.backup.restoreFrom))) "another store of its own in backup.url")
       (list $v.standby.follow "standby.follow" (and $v.backup.url (ne (toString $v.backup.url) (toString $v.standby.follow))) "another store of its own in backup.url")
       (list $v.metrics.rules.enabled "metrics.rules.enabled" $v.metrics.serviceMonitor.enabled "metrics.serviceMonitor.enabled")
@@ -70,7 +73,7 @@
       "tls.caCert" "tls.existingSecret" "tls.caKey" "tls.existingSecret" "tls.serverNames" "tls.serverNames"
       "tls.plainClients" "tls.plainClients" "etcd.rootPasswordFile" "auth.existingSecret"
       "snapshot.file" "backup.url" "snapshot.interval" "backup.interval" "snapshot.encryption" "backup.encryption"
-      "snapshot.restoreFrom" "backup.restoreFrom" "snapshot.keyFile" "backup.keySecret"
+      "snapshot.secondary" "backup.secondary" "snapshot.restoreFrom" "backup.restoreFrom" "snapshot.keyFile" "backup.keySecret"
       "companion.saveFiles" "companion.saveFiles" "companion.extraPaths" "companion.extraPaths"
       "snapshot.s3" "backup.s3" "companion.of" "companion.of" "companion.etcdDataDir" "companion.etcdDataDir" -}}
   {{- $path := splitList "." $key -}}
@@ -89,7 +92,7 @@
   {{- end -}}
 {{- end -}}
 
-{{- range $value, $url := dict "backup.url" $v.backup.url "backup.restoreFrom" $v.backup.restoreFrom "standby.follow" $v.standby.follow "config.bundle.url" ($config.bundle).url -}}
+{{- range $value, $url := dict "backup.url" $v.backup.url "backup.secondary" $secondary "backup.restoreFrom" $v.backup.restoreFrom "standby.follow" $v.standby.follow "config.bundle.url" ($config.bundle).url -}}
   {{- if and $url (ne $url "off") -}}
     {{- with include "e2d.storeProblem" (list $ $url) }}{{ $problems = append $problems (print $value " " .) }}{{ end -}}
   {{- end -}}

@@ -26,6 +26,7 @@ as a secret, is set in the pod's environment instead.
   {{- /* An old pod without any key rejects this configuration, so it stores nothing unencrypted at a new URL. */ -}}
   {{- if .Values.backup.keySecret }}{{ $_ := set $config.snapshot "encryption" true }}{{ end -}}
   {{- if kindIs "bool" .Values.backup.encryption }}{{ $_ := set $config.snapshot "encryption" .Values.backup.encryption }}{{ end -}}
+  {{- with .Values.backup.secondary }}{{ $_ := set $config.snapshot "secondary" . }}{{ end -}}
   {{- with .Values.backup.restoreFrom }}{{ $_ := set $config.snapshot "restoreFrom" . }}{{ end -}}
   {{- with .Values.backup.s3 }}{{ $_ := set $config.snapshot "s3" (deepCopy .) }}{{ end -}}
   {{- if (.Values.backup.s3).caCert | default "" | contains "-----BEGIN" -}}

@@ -13,6 +13,7 @@ priorityClassName: system-cluster-critical
 tls: {certManager: {enabled: true}, clients: [apisix, "no"], serverNames: [etcd.example, "fd00::7"]}
 backup:
   url: s3://backups/etcd.snapshot
+  secondary: s3://offsite/etcd.snapshot?endpoint=https://127.0.0.1:9001&profile=offsite
   encryption: true
   s3: {endpoint: "https://127.0.0.1:9000", region: east, pathStyle: true}
   credentials: {AWS_ACCESS_KEY_ID: "0123", AWS_SECRET_ACCESS_KEY: "a: #b"}

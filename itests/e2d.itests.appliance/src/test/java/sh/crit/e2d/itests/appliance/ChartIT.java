@@ -110,6 +110,11 @@ class ChartIT {
           backup.url=file:///tmp/b                                  | backup.url is not on a shared volume
           backup.s3.region=east                                     | backup.s3 needs backup.url
           backup.url=s3://b,backup.encryption=true,tls.enabled=false | backup.encryption needs a CA
+          backup.secondary=s3://a                                   | backup.secondary needs backup.url
+          backup.url=s3://b,backup.secondary=s3://b                 | backup.secondary needs another store
+          backup.url=s3://b,backup.secondary=s3://a,standby.follow=s3://a | backup.secondary needs another store
+          backup.url=s3://b,backup.secondary=file:///a/b            | backup.secondary is not on a shared volume
+          backup.url=s3://b,config.snapshot.secondary=s3://a        | use the value backup.secondary
           backup.restoreFrom=s3://a                                 | backup.restoreFrom needs another store
           backup.url=s3://b,backup.restoreFrom=s3://b               | backup.restoreFrom needs another store
           backup.url=s3://b?secretKey=a                             | a query with unknown settings
@@ -397,6 +402,25 @@ class ChartIT {
     assertTrue(configuration(Helm.objects(rendered)).contains("restoreFrom: s3://a"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', StatefulSet", "k3s, DaemonSet"})
+  void aSecondStoreHasItsOwnCredentialsAndCanBeRemoved(String companion, String kind) {
+    String url = "s3://far/etcd?profile=far&caCert=/etc/e2d/credentials/far.crt";
+    String values =
+        "companion.of=%s,backup.url=s3://b,backup.existingSecret=stores,backup.secondary="
+            .formatted(companion);
+
+    List<JsonObject> with = Helm.objects(helm4.onChart("template etcd", "--set", values + url));
+    List<JsonObject> off = Helm.objects(helm4.onChart("template etcd", "--set", values + "off"));
+
+    assertTrue(text(first(with, "ConfigMap"), "data/e2d.yaml").contains("secondary: " + url));
+    assertTrue(text(first(off, "ConfigMap"), "data/e2d.yaml").contains("secondary: \"off\""));
+    String pods = first(with, kind).toString();
+    assertTrue(pods.contains("\"mountPath\":\"/etc/e2d/credentials\""), pods);
+    assertTrue(pods.contains("\"secretRef\":{\"name\":\"stores\"}"), pods);
+    assertEquals(pods, first(off, kind).toString(), "the pods are not replaced");
+  }
+
   @Test
   void theCaOfAnS3ServerLiesBesideTheConfiguration() {
     String values =
@@ -543,7 +567,7 @@ class ChartIT {
   void theValuesOfTheFirstReleaseAreEnough(String values) {
     String absent =
         ",companion.saveFiles=null,companion.extraPaths=null,companion.certificatesDir=null,"
-            + "backup.keySecret=null,tls.certManager.issuerRef=null,tls.certManager.spec=null,"
+            + "backup.keySecret=null,backup.secondary=null,tls.certManager.issuerRef=null,tls.certManager.spec=null,"
             + "tls.serverSecret=null,tls.peerSecret=null,tls.peerCommonName=null,tls.caCert=null,"
             + "tls.peerCaCert=null,tls.allowAllClients=null";
     assertEquals(
