@@ -83,6 +83,7 @@ class ProgrammeTest {
         "--play intruder | .ci/fetch minio",
         "--play intruder --set store=directory | only a bucket keeps old versions",
         "--set store=s3,backups=off | store=s3 needs backups=on",
+        "--set secondary=on,backups=off | secondary=on needs backups=on",
         "--set encryption=on,tls=off,keyfile=off | encryption=on needs backups=on, and keyfile=on",
         "--set issuer=company,tls=off | issuer=company needs tls=on"
       })

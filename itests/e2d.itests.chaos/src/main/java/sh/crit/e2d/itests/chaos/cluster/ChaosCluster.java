@@ -121,6 +121,22 @@ public final class ChaosCluster implements AutoCloseable {
     return settings.get(key);
   }
 
+  /** Returns the backup stores that are configured. */
+  public List<ChaosStore> stores() {
+    return Stream.of(ChaosStore.values())
+        .filter(store -> settings.containsKey(store.key()))
+        .toList();
+  }
+
+  /** Returns the words with which a node runs a command on only this store. */
+  public String[] onStore(ChaosNode node, ChaosStore store, String... command) {
+    List<String> words = new ArrayList<>(List.of(command));
+    if (stores().size() > 1) {
+      words.addAll(List.of("--url", get(store.key()).replace(OWN_NAME, node.name())));
+    }
+    return words.toArray(String[]::new);
+  }
+
   /** Writes what the nodes read: their configuration, and the answers of their platform. */
   void publish() {
     fleet.publish();

@@ -84,16 +84,19 @@ public final class ChaosNode extends Node {
         .formatted(clientUrl(), duty == Duty.COMPANION ? disk.plainData() : "off");
   }
 
-  /** Returns the link through which a companion reaches the store, as through a mount. */
-  public Path storeLink() {
-    return dir.resolve("store");
+  /** Returns the link through which a companion reaches a store, as through a mount. */
+  public Path storeLink(ChaosStore store) {
+    return dir.resolve(store.folder());
   }
 
   /** Makes that link lead to the store that all share, or to something that cannot be used. */
-  public void linkStore(boolean works) {
+  public void linkStore(ChaosStore store, boolean works) {
     Commands.run(
         List.of(),
-        "ln -sfn " + (works ? dir.resolveSibling("store") : config()) + " " + storeLink());
+        "ln -sfn "
+            + (works ? dir.resolveSibling(store.folder()) : config())
+            + " "
+            + storeLink(store));
   }
 
   /** Returns its name in reports. */

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.chaos.cluster.ChaosStore;
 import sh.crit.e2d.itests.chaos.cluster.StatusAnswer;
 import sh.crit.e2d.itests.chaos.plan.Factor;
 import sh.crit.e2d.itests.harness.Waits;
@@ -47,17 +48,27 @@ public record CompanionVerdict(Stage stage) {
     }
   }
 
-  /** Lets the clients write, and returns their last revision when it is called stored. */
+  /** Lets the clients write, and returns their last revision when every store has it. */
   public long awaitStored() {
+    return awaitStored(stage.cluster().stores());
+  }
+
+  long awaitStored(List<ChaosStore> stores) {
     stage.clients().awaitWrite();
     long revision = stage.clients().history().lastWritten();
-    awaitStored(SETTLED_SECONDS, stage.cluster().appliances(), revision);
+    awaitStored(SETTLED_SECONDS, stores, stage.cluster().appliances(), revision);
     return revision;
   }
 
-  private void awaitStored(int seconds, List<ChaosNode> asked, long revision) {
-    String what = "revision " + revision + " is stored";
-    say(what, await(seconds, what, () -> Losses.isStored(asked, revision)));
+  private void awaitStored(
+      int seconds, List<ChaosStore> stores, List<ChaosNode> asked, long revision) {
+    for (ChaosStore store : stores) {
+      String where = stage.cluster().stores().size() > 1 ? " in " + store.label() : "";
+      String what = "revision " + revision + " is stored" + where;
+      say(
+          what,
+          await(seconds, what, () -> Losses.isStored(stage.cluster(), store, asked, revision)));
+    }
   }
 
   /** Demands that a write is stored, if this member takes one. */
@@ -66,6 +77,7 @@ public record CompanionVerdict(Stage stage) {
       Waits.within(ELECTION, member.endpoint()::serves);
       awaitStored(
           FAILOVER_SECONDS,
+          stage.cluster().stores(),
           asked,
           member.endpoint().put("during", "a fault", ELECTION).getHeader().getRevision());
     } catch (StatusRuntimeException e) {
@@ -99,6 +111,18 @@ public record CompanionVerdict(Stage stage) {
             SETTLED_SECONDS,
             what,
             () -> failed.matcher(companion.e2d("health", "-o", "json").output()).find()));
+  }
+
+  /** Demands that {@code e2d health} fails on any companion. */
+  void awaitAnyUnhealthy() {
+    String what = "e2d health fails on a companion";
+    List<ChaosNode> all = stage.cluster().appliances();
+    say(
+        what,
+        await(
+            SETTLED_SECONDS,
+            what,
+            () -> all.stream().anyMatch(node -> node.e2d("health").exit() != 0)));
   }
 
   /** Demands a backup that was begun after a time. */

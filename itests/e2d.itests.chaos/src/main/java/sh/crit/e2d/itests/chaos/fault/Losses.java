@@ -8,7 +8,9 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.chaos.cluster.ChaosStore;
 import sh.crit.e2d.itests.harness.Waits;
 import sh.crit.e2d.itests.harness.history.Audit;
 import sh.crit.e2d.itests.harness.history.History;
@@ -81,23 +83,29 @@ final class Losses {
     }
   }
 
-  /** Plays a loss of all data when the writes so far are called stored. */
+  /** Plays a loss of all data when the writes so far are called stored in one store. */
   static void afterStoring(Scene scene, String what, Runnable loss) {
     long safe = expectLoss(scene);
     long revision = history(scene).lastWritten();
+    ChaosStore store = scene.store();
     scene.stage().clients().awaitWrite();
     scene.begun();
-    if (scene.within(60, "the writes are stored", () -> isStored(scene.members(), revision))) {
+    if (scene.within(
+        60,
+        "the writes are stored",
+        () -> isStored(scene.cluster(), store, scene.members(), revision))) {
       scene.step(what, loss);
       resume(scene, safe);
     }
   }
 
-  /** Whether one of these nodes says that it has stored the changes up to a revision. */
-  static boolean isStored(List<ChaosNode> nodes, long revision) {
+  /** Whether one of these nodes says that it has the changes up to a revision in a store. */
+  static boolean isStored(
+      ChaosCluster cluster, ChaosStore store, List<ChaosNode> nodes, long revision) {
     return nodes.stream()
         .filter(ChaosNode::isOn)
-        .flatMap(node -> STORED.matcher(node.e2d("snapshot", "status").output()).results())
+        .map(node -> node.e2d(cluster.onStore(node, store, "snapshot", "status")).output())
+        .flatMap(status -> STORED.matcher(status).results())
         .anyMatch(stored -> Long.parseLong(stored.group(1)) >= revision);
   }
 
@@ -109,7 +117,9 @@ final class Losses {
     Ordered.insist(node, "backup");
     scene.stage().clients().awaitWrite();
     long revision = history(scene).lastWritten();
-    Waits.until("the writes are stored", () -> isStored(scene.members(), revision));
+    Waits.until(
+        "the writes are stored",
+        () -> isStored(scene.cluster(), ChaosStore.FIRST, scene.members(), revision));
 
     scene.stage().clients().awaitWrite();
     scene.step(

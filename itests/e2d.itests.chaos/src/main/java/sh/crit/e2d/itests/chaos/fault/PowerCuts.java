@@ -1,5 +1,6 @@
 package sh.crit.e2d.itests.chaos.fault;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.chaos.cluster.ChaosStore;
 import sh.crit.e2d.itests.chaos.plan.Factor;
 import sh.crit.e2d.itests.harness.Trees;
 import sh.crit.e2d.itests.harness.Waits;
@@ -37,6 +39,10 @@ final class PowerCuts {
     if (scene.stage().setUp().has(Factor.BACKUPS)) {
       keys.put("snapshot.file", emptyStore(scene));
     }
+    if (scene.stage().setUp().has(Factor.SECONDARY)) {
+      Path usual = Path.of(URI.create(cluster.get(ChaosStore.SECOND.key()))).getParent();
+      keys.put(ChaosStore.SECOND.key(), emptyDirectory(scene, usual.resolveSibling("bootstrap")));
+    }
     List<ChaosNode> nodes = cluster.lookalikes(scene.members(), keys);
     scene.atEnd(() -> nodes.forEach(ChaosNode::close));
     CutMoment moment =
@@ -58,10 +64,14 @@ final class PowerCuts {
     if (scene.stage().setUp().has(Factor.STORE)) {
       return scene.cluster().minio().newBucket();
     }
-    // A store leaves a marker beside its directory, and the next round must not find that.
-    Path parent = scene.cluster().storeDisk().root().resolve("bootstrap");
-    Path directory = Trees.make(parent.resolve("store"));
+    String url = emptyDirectory(scene, scene.cluster().storeDisk().root().resolve("bootstrap"));
     scene.cluster().storeDisk().sync();
+    return url;
+  }
+
+  private static String emptyDirectory(Scene scene, Path parent) {
+    // A store leaves a marker beside its directory, and the next round must not find that.
+    Path directory = Trees.make(parent.resolve("store"));
     scene.atEnd(() -> Trees.delete(parent));
     return directory.resolve("etcd").toUri().toString();
   }

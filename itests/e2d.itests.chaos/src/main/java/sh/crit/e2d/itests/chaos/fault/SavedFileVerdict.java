@@ -37,9 +37,8 @@ record SavedFileVerdict(Stage stage, ChaosNode companion) {
   /** Requires the current version in an export, and no plaintext in the store or the logs. */
   void afterRound() {
     awaitSaved();
-    List<String> grep =
-        new ArrayList<>(
-            List.of("grep", "-rlsF", ChangingSecret.MARKER, companion.storeLink() + "/"));
+    List<String> grep = new ArrayList<>(List.of("grep", "-rlsF", ChangingSecret.MARKER));
+    stage.cluster().stores().forEach(store -> grep.add(companion.storeLink(store) + "/"));
     for (ChaosNode node : stage.cluster().appliances()) {
       Stream.of(node.output(), node.output().resolveSibling("commands.log"), node.files().logs())
           .forEach(path -> grep.add(path.toString()));

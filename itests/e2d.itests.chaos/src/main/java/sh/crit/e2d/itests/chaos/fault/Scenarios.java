@@ -56,7 +56,8 @@ final class Scenarios {
   /** A template drops the keys that a node remembers, and then the power fails. */
   static void omittedKeys(Scene scene) {
     ChaosCluster cluster = scene.cluster();
-    List<String> keys = List.of("cluster.size", "snapshot.file", "snapshot.encryption");
+    List<String> keys =
+        List.of("cluster.size", "snapshot.file", "snapshot.secondary", "snapshot.encryption");
     Supplier<List<String>> values =
         () ->
             cluster.known().stream()

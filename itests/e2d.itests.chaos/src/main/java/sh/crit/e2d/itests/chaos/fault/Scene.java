@@ -14,6 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.chaos.cluster.ChaosStore;
 import sh.crit.e2d.itests.chaos.cluster.EtcdOwner;
 import sh.crit.e2d.itests.chaos.cluster.StatusAnswer;
 import sh.crit.e2d.itests.chaos.plan.Factor;
@@ -111,6 +112,17 @@ public final class Scene {
     return stage.hasCompanions()
         ? choose(new CompanionVerdict(stage).awaitRecorder(), "records")
         : leader();
+  }
+
+  /** Chooses one of the backup stores. */
+  ChaosStore store() {
+    List<ChaosStore> stores = cluster().stores();
+    if (stores.size() == 1) {
+      return stores.get(0);
+    }
+    ChaosStore store = stores.get(random.nextInt(stores.size()));
+    say(store.label() + " is chosen");
+    return store;
   }
 
   /** Chooses a follower as a victim. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.chaos.cluster.ChaosStore;
 import sh.crit.e2d.itests.chaos.cluster.Disk;
 import sh.crit.e2d.itests.harness.Commands;
 import sh.crit.e2d.itests.harness.Trees;
@@ -19,7 +20,6 @@ import sh.crit.e2d.itests.harness.Waits;
  * to the usual one.
  */
 final class StoreFaults {
-  private static final String KEY = "snapshot.file";
   private static final long SLOW_BYTES_A_SECOND = 2_000_000;
 
   /** etcd needs that for the next file of its log and the one that it prepares. */
@@ -37,7 +37,8 @@ final class StoreFaults {
     }
     Disk disk = victim.disk().synchronousTwin();
     scene.atEnd(disk::remove);
-    use(scene, victim, disk.store());
+    ChaosStore store = scene.store();
+    use(scene, victim, store, disk.store());
     scene.excuses().justify(victim.name(), Excuses.UNHEALTHY_LEADER);
     scene.silence(victim);
     scene.atEnd(() -> limit(victim, disk, 0));
@@ -58,7 +59,7 @@ final class StoreFaults {
     requireAlive(scene, etcd);
     limit(victim, disk, 0);
     scene.say(backup.join() ? "the backup has arrived" : "the backup has given way");
-    Ordered.insist(victim, "snapshot", "drill");
+    Ordered.insist(victim, drill(scene, victim, store));
   }
 
   private static void limit(ChaosNode node, Disk disk, long bytesASecond) {
@@ -71,7 +72,8 @@ final class StoreFaults {
     ProcessHandle etcd = victim.etcd().orElseThrow();
     Disk disk = victim.disk();
     scene.atEnd(() -> Trees.delete(disk.store()));
-    use(scene, victim, disk.store());
+    ChaosStore store = scene.store();
+    use(scene, victim, store, disk.store());
     scene.atEnd(disk::freeUpSpace);
     for (long free = 4 * LAST_BYTES; free >= LAST_BYTES; free /= 2) {
       disk.leave(free);
@@ -79,13 +81,19 @@ final class StoreFaults {
       scene.say(
           "%d MB free: backup %s, restore test %s"
               .formatted(
-                  free / 1_000_000, victim.order("snapshot"), victim.order("snapshot", "drill")));
+                  free / 1_000_000,
+                  victim.order("snapshot"),
+                  victim.order(drill(scene, victim, store))));
     }
     scene.begun();
     scene.within(60, "e2d health fails", () -> victim.e2d("health").exit() != 0);
     requireAlive(scene, etcd);
     disk.freeUpSpace();
-    Ordered.insist(victim, "snapshot", "drill");
+    Ordered.insist(victim, drill(scene, victim, store));
+  }
+
+  private static String[] drill(Scene scene, ChaosNode node, ChaosStore store) {
+    return scene.cluster().onStore(node, store, "snapshot", "drill");
   }
 
   private static void requireAlive(Scene scene, ProcessHandle etcd) {
@@ -94,16 +102,16 @@ final class StoreFaults {
     }
   }
 
-  private static void use(Scene scene, ChaosNode asked, Path directory) {
-    String usual = scene.cluster().get(KEY);
+  private static void use(Scene scene, ChaosNode asked, ChaosStore store, Path directory) {
+    String usual = scene.cluster().get(store.key());
     String url = Trees.make(directory).resolve("etcd").toUri().toString();
     scene.atEnd(() -> {
-      scene.cluster().set(KEY, usual);
+      scene.cluster().set(store.key(), usual);
       awaitUse(scene, asked, usual);
     });
     scene
         .cluster()
-        .setByCommand(appliances(scene), KEY, url)
+        .setByCommand(appliances(scene), store.key(), url)
         .forEach(why -> scene.violate("e2d config set has failed: " + why));
     awaitUse(scene, asked, url);
   }

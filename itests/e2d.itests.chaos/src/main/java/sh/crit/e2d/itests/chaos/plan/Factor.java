@@ -41,7 +41,9 @@ public enum Factor {
   /** Who issues the members' certificates. The nodes do not have a company's CA key. */
   ISSUER("e2d", "company"),
   /** Whether the backups have a key of their own. */
-  KEYFILE("off", "on");
+  KEYFILE("off", "on"),
+  /** Whether backups also go to a second store, which is a directory. */
+  SECONDARY("off", "on");
 
   /** The size of the database that is never drawn, because it takes minutes to fill. */
   private static final String HUGE = "2000MB";

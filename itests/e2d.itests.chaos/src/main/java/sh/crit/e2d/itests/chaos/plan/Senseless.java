@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 public final class Senseless {
   /** What {@link #isSensible} demands. */
   public static final String SET_UPS =
-      "encryption=on needs backups=on, and keyfile=on or tls=on with issuer=e2d; keyfile=on needs encryption=on; issuer=company needs tls=on and no companions; store=s3 needs backups=on; companions need backups=on and a member each, and go without size=5, spares, checks, platform, zones and volumes; files=on needs companions and encryption=on; envfile=on needs companions";
+      "encryption=on needs backups=on, and keyfile=on or tls=on with issuer=e2d; keyfile=on needs encryption=on; issuer=company needs tls=on and no companions; store=s3 needs backups=on; secondary=on needs backups=on; companions need backups=on and a member each, and go without size=5, spares, checks, platform, zones and volumes; files=on needs companions and encryption=on; envfile=on needs companions";
 
   private static final String UPGRADES = "upgrade-and-loss owner-upgrade cut-upgrade";
 
@@ -65,6 +65,8 @@ public final class Senseless {
               "total-loss order-restore replace-all upgrade-and-loss cut-restore cut-order-restore"),
           new Rule("backups=off", "there is no store", "stalled-store filling-disk"),
           new Rule("store=directory", "only a bucket keeps old versions", "intruder"),
+          new Rule(
+              "secondary=on", "a restore with another pair of URLs needs a command", "intruder"),
           new Rule("store=s3", "it needs a store on a node's disk", "stalled-store filling-disk"),
           new Rule("store=s3", "it breaks the link to a directory", "store-cut store-down"),
           new Rule("store=s3", "it deletes the files of a directory", "store-emptied"),
@@ -101,6 +103,7 @@ public final class Senseless {
         && (!setUp.has(Factor.KEYFILE) || setUp.has(Factor.ENCRYPTION))
         && (!setUp.has(Factor.ISSUER) || (setUp.has(Factor.TLS) && !setUp.has(Factor.COMPANIONS)))
         && (!setUp.has(Factor.STORE) || setUp.has(Factor.BACKUPS))
+        && (!setUp.has(Factor.SECONDARY) || setUp.has(Factor.BACKUPS))
         && (!setUp.has(Factor.COMPANIONS) || suitsCompanions(setUp))
         && (!setUp.has(Factor.FILES)
             || (setUp.has(Factor.COMPANIONS) && setUp.has(Factor.ENCRYPTION)))

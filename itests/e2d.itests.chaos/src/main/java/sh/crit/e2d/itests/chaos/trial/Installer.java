@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.itests.chaos.cluster.ChangingSecret;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
 import sh.crit.e2d.itests.chaos.cluster.ChaosNode;
+import sh.crit.e2d.itests.chaos.cluster.ChaosStore;
 import sh.crit.e2d.itests.chaos.cluster.ChaosUsers;
 import sh.crit.e2d.itests.chaos.cluster.Duty;
 import sh.crit.e2d.itests.chaos.cluster.Equipment;
@@ -145,6 +146,10 @@ final class Installer {
       cluster.set("snapshot.deltaInterval", "1s");
       cluster.set("snapshot.encryption", setUp.has(Factor.ENCRYPTION));
     }
+    if (setUp.has(Factor.SECONDARY)) {
+      ChaosStore second = ChaosStore.SECOND;
+      cluster.set(second.key(), Trees.make(dir.resolve(second.folder())).resolve("etcd").toUri());
+    }
   }
 
   private Family family() {
@@ -183,7 +188,7 @@ final class Installer {
     for (int i = 0; i < cluster.size(); i++) {
       ChaosNode node = cluster.nodes().get(i);
       node.assign(i < setUp.number(Factor.COMPANIONS) ? duties.get(i) : Duty.ETCD);
-      node.linkStore(true);
+      cluster.stores().forEach(store -> node.linkStore(store, true));
     }
     Stream.of(
             "cluster.size",
@@ -196,7 +201,10 @@ final class Installer {
     if (Path.of(cluster.get("etcd.binary")).startsWith(home)) {
       cluster.unset("etcd.binary");
     }
-    cluster.set("snapshot.file", dir.toUri() + ChaosCluster.OWN_NAME + "/store/etcd");
+    for (ChaosStore store : cluster.stores()) {
+      cluster.set(
+          store.key(), dir.toUri() + ChaosCluster.OWN_NAME + "/" + store.folder() + "/etcd");
+    }
     if (setUp.has(Factor.FILES)) {
       savedFile().change();
       cluster.set("companion.saveFiles", true);

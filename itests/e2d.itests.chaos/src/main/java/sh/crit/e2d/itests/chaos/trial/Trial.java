@@ -15,6 +15,7 @@ import sh.crit.e2d.itests.chaos.fault.CompanionVerdict;
 import sh.crit.e2d.itests.chaos.fault.Excuses;
 import sh.crit.e2d.itests.chaos.fault.Scene;
 import sh.crit.e2d.itests.chaos.fault.Stage;
+import sh.crit.e2d.itests.chaos.fault.TwoStoresVerdict;
 import sh.crit.e2d.itests.chaos.plan.Factor;
 import sh.crit.e2d.itests.chaos.plan.Round;
 import sh.crit.e2d.itests.chaos.plan.SetUp;
@@ -82,6 +83,9 @@ final class Trial implements AutoCloseable {
       }
       if (stage.hasCompanions() && history.violations().isEmpty()) {
         new CompanionVerdict(stage).afterRound();
+      }
+      if (stage.setUp().has(Factor.SECONDARY) && history.violations().isEmpty()) {
+        new TwoStoresVerdict(stage).afterRound();
       }
       // Over many faults it would fill the small disks.
       cluster.nodes().forEach(ChaosNode::deleteAside);

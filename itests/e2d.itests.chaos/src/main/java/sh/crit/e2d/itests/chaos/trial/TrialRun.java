@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import sh.crit.e2d.itests.chaos.cluster.ChaosCluster;
+import sh.crit.e2d.itests.chaos.cluster.ChaosStore;
 import sh.crit.e2d.itests.chaos.plan.Covering;
 import sh.crit.e2d.itests.chaos.plan.PairLedger;
 import sh.crit.e2d.itests.chaos.plan.Round;
@@ -116,8 +118,10 @@ public final class TrialRun {
     } catch (IllegalStateException | StatusRuntimeException | UncheckedIOException e) {
       fail(setUp, first.get(), List.of("outside of a round: " + e));
     }
-    Trees.delete(replays.size() == failures ? files : files.resolve("store"));
-    if (replays.size() > failures) {
+    if (replays.size() == failures) {
+      Trees.delete(files);
+    } else {
+      Stream.of(ChaosStore.values()).forEach(store -> Trees.delete(files.resolve(store.folder())));
       out.println("  the logs are in " + files);
     }
   }
