@@ -62,8 +62,8 @@ public record EngineConfig(
   }
 
   /** The URLs of the backup stores, for messages. */
-  public String stores() {
-    return secondaryUrl.isEmpty() ? backupUrl : backupUrl + " and " + secondaryUrl;
+  public String stores(String conjunction) {
+    return secondaryUrl.isEmpty() ? backupUrl : backupUrl + " " + conjunction + " " + secondaryUrl;
   }
 
   /**

@@ -323,6 +323,6 @@ public final class NodeOperations {
   }
 
   private String backupUrl() {
-    return control.config().backupUrl();
+    return control.config().stores("or");
   }
 }

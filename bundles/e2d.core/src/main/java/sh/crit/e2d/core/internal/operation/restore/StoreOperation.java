@@ -48,8 +48,7 @@ public record StoreOperation(NodeControl control) {
             .orElse("its current owner");
     List<String> effects =
         List.of(
-            control.config().stores()
-                + (control.config().secondaryUrl().isEmpty() ? " is" : " are")
+            control.config().stores("and") + (control.config().secondaryUrl().isEmpty() ? " is" : " are")
                 + " taken from "
                 + owner,
             "this command does not stop that cluster; if it is still"
