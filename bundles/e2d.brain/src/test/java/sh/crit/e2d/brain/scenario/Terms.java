@@ -160,8 +160,11 @@ final class Terms {
 
   private static BackupState asked(BackupState told, Words words) {
     boolean made = words.accept("chosen");
-    return made || words.accept("doubted")
-        ? told.with(new BackupState.Choice(told.newest().orElseThrow(), "former users", true, made))
+    boolean ofPartner = words.accept("alone");
+    return made || ofPartner || words.accept("doubted")
+        ? told.with(
+            new BackupState.Choice(
+                told.newest().orElseThrow(), "former users", true, made, ofPartner))
         : told;
   }
 

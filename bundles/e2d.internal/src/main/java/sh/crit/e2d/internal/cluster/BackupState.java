@@ -102,11 +102,18 @@ public record BackupState(
    * @param required whether the nodes wait for the choice; otherwise they try the default backup
    *     meanwhile
    * @param made whether the operator has chosen
+   * @param ofPartner whether the backup is sound, and the objection concerns only the other store
    */
-  public record Choice(Offer newest, String why, boolean required, boolean made) {
+  public record Choice(
+      Offer newest, String why, boolean required, boolean made, boolean ofPartner) {
+    /** Creates a request that concerns the backup itself. */
+    public Choice(Offer newest, String why, boolean required, boolean made) {
+      this(newest, why, required, made, false);
+    }
+
     /** Returns a copy that records that the operator has chosen. */
     public Choice answered() {
-      return new Choice(newest, why, required, true);
+      return new Choice(newest, why, required, true, ofPartner);
     }
   }
 

@@ -1,5 +1,6 @@
 package sh.crit.e2d.ownership.history;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import sh.crit.e2d.ownership.ClusterInstance;
@@ -33,6 +34,8 @@ public enum PairChoice {
    * @param ancestors the clusters from which that cluster was restored
    * @param begunMillis when the state's full backup began
    * @param reachedMillis the time of the state's last write
+   * @param authVersion the version of the state's users and roles
+   * @param leasesMillis when the store's record of leases was written
    * @param doubted whether the store alone would wait for the operator
    */
   public record Latest(
@@ -41,16 +44,25 @@ public enum PairChoice {
       long revision,
       long begunMillis,
       long reachedMillis,
+      long authVersion,
+      long leasesMillis,
       boolean doubted)
       implements Stock {
+    private static final Comparator<Latest> BY_USERS_AND_LEASES =
+        Comparator.comparingLong(Latest::authVersion).thenComparingLong(Latest::leasesMillis);
+
     /**
      * Whether this state continues the other. It does not if the other was made later, as after a
      * takeover or a rollback that only the other store knows of.
      */
     private boolean continues(Latest other) {
       if (cluster.isSame(other.cluster)) {
+        // Users and leases change without a new revision.
         return revision == other.revision
-            || (revision > other.revision && other.begunMillis <= reachedMillis);
+            ? BY_USERS_AND_LEASES.compare(this, other) >= 0
+            : revision > other.revision
+                && other.begunMillis <= reachedMillis
+                && other.authVersion <= authVersion;
       }
       boolean descends =
           cluster.isRecoveredFrom(other.cluster)

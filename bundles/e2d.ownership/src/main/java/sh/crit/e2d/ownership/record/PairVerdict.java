@@ -59,7 +59,8 @@ public final class PairVerdict {
       case ASKING, TAKEN -> true;
       case APART -> me.role() == Participant.Role.SERVING;
       case OWNER -> empty;
-      case FREE -> empty && me.past().chosen().isPresent();
+      case FREE ->
+          me.intent() == Participant.Intent.PROBE || (empty && me.past().chosen().isPresent());
       case VACANT -> false;
     };
   }

@@ -482,6 +482,8 @@ final class Node {
         head.writes().length(),
         head.millis(),
         head.millis(),
+        0,
+        0,
         store.hasLaterData() || !record.movedTo().isEmpty() || !partner(link).isNamedIn(record));
   }
 

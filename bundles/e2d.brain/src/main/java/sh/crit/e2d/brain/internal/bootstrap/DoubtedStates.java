@@ -38,12 +38,26 @@ public final class DoubtedStates {
    * wait.
    */
   public static Optional<Awaited> awaited(RuleContext context, Offer state) {
+    return awaited(context, state, choice -> true);
+  }
+
+  /**
+   * Like {@link #awaited}, but ignores that another store may have a still later state. That is no
+   * reason to prefer a survivor's older data.
+   */
+  public static Optional<Awaited> awaitedForItself(RuleContext context, Offer state) {
+    return awaited(context, state, choice -> !choice.ofPartner());
+  }
+
+  private static Optional<Awaited> awaited(
+      RuleContext context, Offer state, Predicate<BackupState.Choice> counts) {
     if (!chosen(context).isEmpty()) {
       return Optional.empty();
     }
     Predicate<BackupState> doubts =
         store ->
             store.awaitsChoice()
+                && store.choice().filter(counts).isPresent()
                 && store.newest().filter(own -> isOfSameBackup(own.id(), state.id())).isPresent();
     Optional<BackupState> own = context.seen().backup().value().filter(doubts);
     if (own.isPresent()) {

@@ -25,7 +25,8 @@ final class FresherBackup {
    * survivor's data.
    */
   static Optional<Offer> than(RuleContext context, QuorumLossDetector.Survivor freshest) {
-    return ahead(context, freshest).filter(o -> DoubtedStates.awaited(context, o).isEmpty());
+    return ahead(context, freshest)
+        .filter(o -> DoubtedStates.awaitedForItself(context, o).isEmpty());
   }
 
   private static Optional<Offer> ahead(RuleContext context, QuorumLossDetector.Survivor freshest) {
@@ -48,7 +49,8 @@ final class FresherBackup {
     boolean proven = context.memory().restoreProgress().proven().isPresent();
     Optional<Awaited> choice =
         RejectedChanges.awaited(context)
-            .or(() -> ahead(context, freshest).flatMap(o -> DoubtedStates.awaited(context, o)));
+            .or(() ->
+                ahead(context, freshest).flatMap(o -> DoubtedStates.awaitedForItself(context, o)));
     if (choice.isPresent()) {
       return choice;
     }

@@ -72,13 +72,12 @@ final class FileRemains implements MemberRemains {
   }
 
   @Override
-  public Optional<MemberRemains> completed() throws E2dException {
+  public Optional<MemberRemains> completed(Path directory) throws E2dException {
     try {
       if (copy.isPresent() || !backlog.hasRequests()) {
         return Optional.empty();
       }
-      TemporaryEtcdHandle temporary =
-          scratches.apply(database, backlog, files.home().resolve("remains"));
+      TemporaryEtcdHandle temporary = scratches.apply(database, backlog, directory);
       try {
         return Optional.of(new FileRemains(files, scratches, backlog, Optional.of(temporary)));
       } catch (IOException | E2dException e) {

@@ -1,5 +1,6 @@
 package sh.crit.e2d.internal.etcd.restore;
 
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import sh.crit.e2d.api.error.E2dException;
@@ -31,9 +32,10 @@ public interface MemberRemains extends AutoCloseable {
    * Copies the database, which takes time and disk space, and applies to the copy the committed
    * requests that are only in the Raft log. The member's etcd must be stopped.
    *
+   * @param directory where the copy is made
    * @return the copy; empty if the database already includes all committed requests
    */
-  Optional<MemberRemains> completed() throws E2dException;
+  Optional<MemberRemains> completed(Path directory) throws E2dException;
 
   @Override
   void close();

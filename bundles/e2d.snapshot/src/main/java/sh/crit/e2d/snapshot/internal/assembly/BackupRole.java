@@ -66,7 +66,8 @@ enum BackupRole {
 
     @Override
     BackupDuty duty(StoreParts store) {
-      return new RecorderElection(store.known, store.member, store.timing, store.random);
+      return new RecorderElection(
+          store::openUnlessForeign, store.member, store.timing, store.random);
     }
 
     @Override

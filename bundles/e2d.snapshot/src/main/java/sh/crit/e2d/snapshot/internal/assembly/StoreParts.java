@@ -4,7 +4,6 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.snapshot.internal.catalog.Catalog;
-import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.controlplane.ControlPlaneBackups;
 import sh.crit.e2d.snapshot.internal.export.Copier;
@@ -84,11 +83,13 @@ final class StoreParts {
         new HistoryTracker(role.inspector(settings, sources(plain::open)), parts.takesTurns());
     known = plain.seenFrom(history::viewpoint);
     settings.keys().follow(() -> plain.cache().newest().flatMap(newest -> newest.report().keyId()));
-    settings.slot().showEncryption(() -> plain.cache().newest().flatMap(Entry::seal).isPresent());
+
     source = RestoreSource.of(settings, known);
     reader = new BackupReader(settings.keys());
     pruner = new Pruner(settings, settings.companion(), points, timing);
-    controlPlane = new ControlPlaneBackups(settings, settings.companion(), known, member, timing);
+    controlPlane =
+        new ControlPlaneBackups(
+            settings, settings.companion(), known, this::openUnlessForeign, member, timing);
     fetcher =
         new Fetcher(reader, parts, new Replayer(chunks, chains.copies()), disks, pruner.inUse());
   }
@@ -117,6 +118,11 @@ final class StoreParts {
   Catalog openIdentified() throws E2dException {
     history.requireKnown(known.url());
     return known.open();
+  }
+
+  /** Opens the store for a companion's own objects, which another pair's store must not get. */
+  Catalog openUnlessForeign() throws E2dException {
+    return settings.slot().isSecond() ? openIdentified() : known.open();
   }
 
   /**

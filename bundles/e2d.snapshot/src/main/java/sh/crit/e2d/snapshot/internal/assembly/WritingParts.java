@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import sh.crit.e2d.internal.crypto.SnapshotCipher;
 import sh.crit.e2d.internal.measurements.DataComparison;
+import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.PendingMarks;
 import sh.crit.e2d.snapshot.internal.config.BackupSettings;
 import sh.crit.e2d.snapshot.internal.incremental.merge.ChunkMerger;
@@ -82,6 +83,10 @@ final class WritingParts {
     recording = recorder.map(r -> new RecordingLoop(r, interval, watchdog, this::records, timing));
     leases = leases();
     owner = owner();
+    settings
+        .slot()
+        .showEncryption(() ->
+            !owner.isOfOtherPair() && known.cache().newest().flatMap(Entry::seal).isPresent());
     OtherHistory others = new OtherHistory(store.history.inspector(), member, store.points, timing);
     survey = new StoreSurvey(known, store.reader, owner, others, store::marker);
     disk = new DiskRounds(store.disks, store.pruner, known.status(), timing);

@@ -46,6 +46,11 @@ public final class StoreSlot {
     return second;
   }
 
+  /** The URL of the other store; empty if there is none. */
+  public String partnerUrl() {
+    return partnerUrl;
+  }
+
   /** The configuration key that names the store. */
   public String key() {
     return second ? "snapshot.secondary" : "snapshot.file";

@@ -51,13 +51,14 @@ public final class ControlPlaneBackups {
       BackupSettings settings,
       boolean companion,
       KnownStore known,
+      Catalog.Opening toSave,
       OwnMember member,
       Timing timing) {
     this.settings = settings.controlPlane();
     this.companion = companion;
     this.member = member;
     sealed = new SealedFiles(settings.keys());
-    FileSaver saver = new FileSaver(known::open, sealed, timing);
+    FileSaver saver = new FileSaver(toSave, sealed, timing);
     rounds = new FileRounds(this.settings, this::service, saver, member, known.status(), timing);
   }
 

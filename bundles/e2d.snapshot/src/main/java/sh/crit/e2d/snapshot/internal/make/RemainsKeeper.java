@@ -73,7 +73,8 @@ public record RemainsKeeper(
       record(catalog, member);
       Optional<MemberRemains> completed;
       try {
-        completed = member.completed();
+        completed =
+            member.completed(settings.slot().own(settings.files().home().resolve("remains")));
       } catch (E2dException e) {
         store(catalog, member);
         throw e;

@@ -12,6 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.internal.cluster.HexId;
+import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.node.HomeMachine;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.record.OwnerRecord;
@@ -21,6 +22,7 @@ import sh.crit.e2d.snapshot.internal.catalog.CatalogCache;
 import sh.crit.e2d.snapshot.internal.catalog.Entry;
 import sh.crit.e2d.snapshot.internal.catalog.Listing;
 import sh.crit.e2d.snapshot.internal.catalog.Viewpoint;
+import sh.crit.e2d.snapshot.internal.config.StoreSlot;
 import sh.crit.e2d.snapshot.internal.incremental.chunk.ChunkStore;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
@@ -41,6 +43,7 @@ final class PreviousStores {
   private static final Duration GIVE_UP = Duration.ofDays(1);
 
   private final KnownStore known;
+  private final StoreSlot slot;
   private final ChunkStore chunks;
   private final Timing timing;
   private final SavedRecord<Owned> saved;
@@ -54,29 +57,41 @@ final class PreviousStores {
     }
   }
 
-  PreviousStores(Path file, KnownStore known, ChunkStore chunks, Timing timing) {
+  PreviousStores(Path file, KnownStore known, StoreSlot slot, ChunkStore chunks, Timing timing) {
+    this.slot = slot;
     this.known = known;
     this.chunks = chunks;
     this.timing = timing;
     this.saved = new SavedRecord<>(file, Owned.class, new Owned(Map.of()));
   }
 
-  /** Reports that the cluster serves as the owner of the current store, which has this listing. */
-  void owns(Participant me, Listing listing, Partner partner) {
-    edit(stores -> {
-      stores.put(known.url(), me.place().machine());
-      // A store that has become the second one is still in use.
-      stores
-          .keySet()
-          .removeIf(url -> !url.equals(known.url()) && Partner.nameOf(url).equals(partner.name()));
-    });
+  /**
+   * Reports that the cluster serves as the owner of the first store, which has this listing and
+   * record.
+   */
+  void owns(Participant me, Listing listing, Optional<OwnerRecord> record) {
+    edit(stores -> stores.put(known.url(), me.place().machine()));
+    if (slot.partner()
+        .seen()
+        .flatMap(Partner.Sighting::verdict)
+        .equals(Optional.of(Ownership.Verdict.OWNER))) {
+      edit(stores -> stores.put(slot.partnerUrl(), me.place().machine()));
+    }
     Map<String, HomeMachine.At> left = new TreeMap<>(saved.get().stores());
-    left.keySet().removeIf(url -> url.equals(known.url()) || !me.hasLeft(url));
+    left.keySet()
+        .removeIf(url -> url.equals(known.url()) || !me.hasLeft(url) || isPartner(url, record));
     if (!left.isEmpty()
         && listing.verifiedOf(HexId.parse(me.instance().cluster())).isPresent()
         && marking.compareAndSet(false, true)) {
       timing.once(Duration.ZERO, "marking the previous backup store", () -> markAll(me, left));
     }
+  }
+
+  /** Whether this or another member has the store as its second. */
+  private boolean isPartner(String url, Optional<OwnerRecord> record) {
+    String name = Partner.nameOf(url);
+    return name.equals(slot.partner().name())
+        || record.filter(read -> read.partners().containsValue(name)).isPresent();
   }
 
   private synchronized void edit(Consumer<Map<String, HomeMachine.At>> change) {

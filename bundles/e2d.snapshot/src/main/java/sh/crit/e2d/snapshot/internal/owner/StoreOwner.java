@@ -88,7 +88,7 @@ public final class StoreOwner implements StoreOwnership {
     NodeFiles files = settings.files();
     this.bookmark = new BookmarkFile(slot.own(files.ownerBookmark()), timing);
     this.previous =
-        new PreviousStores(files.home().resolve("owned-stores.json"), known, chunks, timing);
+        new PreviousStores(files.home().resolve("owned-stores.json"), known, slot, chunks, timing);
     this.newTimeline = newTimeline;
     this.problems =
         new OwnerProblems(known.url(), history.inspector(), new Points(new Chains(chunks), chunks));
@@ -182,7 +182,7 @@ public final class StoreOwner implements StoreOwnership {
       history.reportOwnership(listing, me, last, partner.exists());
       bookmark.update(catalog, me, last.verdict(), ledger.last());
       if (last.isOwner() && me.role() == Role.SERVING && me.knowsMachines() && !slot.isSecond()) {
-        previous.owns(me, listing, partner);
+        previous.owns(me, listing, ledger.last().map(OwnerObject.Stored::record));
       }
       updateStatus(catalog, listing, before, me);
       boolean decided = before.verdict() != last.verdict() && last.verdict() != Verdict.ASKING;

@@ -15,7 +15,6 @@ import sh.crit.e2d.snapshot.internal.catalog.Catalog;
 import sh.crit.e2d.snapshot.internal.catalog.RecorderClaim;
 import sh.crit.e2d.snapshot.internal.member.OwnMember;
 import sh.crit.e2d.snapshot.internal.schedule.Timing;
-import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.spi.storage.Condition;
 import sh.crit.e2d.spi.storage.StoredObject;
 
@@ -47,7 +46,7 @@ public final class RecorderElection implements BackupDuty {
   private static final Duration WITHOUT_CLUSTER = Duration.ofSeconds(1);
   private static final Duration BEFORE_STOP = Duration.ofSeconds(2);
 
-  private final KnownStore known;
+  private final Catalog.Opening store;
   private final OwnMember member;
 
   private final Timing timing;
@@ -75,9 +74,9 @@ public final class RecorderElection implements BackupDuty {
   private record Rival(String version, String node, Duration since) {}
 
   public RecorderElection(
-      KnownStore known, OwnMember member, Timing timing, RandomGenerator random) {
+      Catalog.Opening store, OwnMember member, Timing timing, RandomGenerator random) {
 
-    this.known = known;
+    this.store = store;
     this.member = member;
 
     this.timing = timing;
@@ -133,7 +132,7 @@ public final class RecorderElection implements BackupDuty {
     boolean current = status.leaderId() != 0 && member.catchUp();
     name = member.node();
 
-    try (Catalog catalog = known.open()) {
+    try (Catalog catalog = store.open()) {
       RecorderClaim claim = new RecorderClaim(catalog, now);
       turnTo(claim);
       if (current) {
@@ -232,7 +231,7 @@ public final class RecorderElection implements BackupDuty {
   }
 
   private void resign(Claim last) {
-    try (Catalog catalog = known.open()) {
+    try (Catalog catalog = store.open()) {
       RecorderClaim claim = new RecorderClaim(catalog, last.cluster());
       if (Condition.unchanged(last.object()).holds(claim.find())) {
         claim.delete();

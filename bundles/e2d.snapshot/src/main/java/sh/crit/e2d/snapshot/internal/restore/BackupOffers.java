@@ -169,6 +169,8 @@ public final class BackupOffers implements Backups {
               point.revision(),
               begun.toEpochMilli(),
               point.chain().time(point.revision()).orElse(begun).toEpochMilli(),
+              base.origin().authVersion(),
+              basis(catalog, listing, point, known.clock().instant(), false).leasesSeen(),
               doubted));
     }
   }
@@ -246,9 +248,14 @@ public final class BackupOffers implements Backups {
       Listing listing = catalog.confirmedListing();
       Entry base = catalog.find(listing, wanted.id());
       Point point = points.copies().keeping(() -> points.at(catalog, listing, base, wanted));
-      LeaseStore records = new LeaseStore(fetcher.replayer().chunks());
-      return Optional.of(LeaseFates.basis(records, catalog.store(), listing, point, now, rewinds));
+      return Optional.of(basis(catalog, listing, point, now, rewinds));
     }
+  }
+
+  private Basis basis(Catalog catalog, Listing listing, Point point, Instant now, boolean rewinds)
+      throws E2dException {
+    LeaseStore records = new LeaseStore(fetcher.replayer().chunks());
+    return LeaseFates.basis(records, catalog.store(), listing, point, now, rewinds);
   }
 
   @Override

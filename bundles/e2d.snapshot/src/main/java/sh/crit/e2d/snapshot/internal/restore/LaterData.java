@@ -63,6 +63,10 @@ record LaterData(Points points, ChunkStore chunks, String key, Optional<StoreSlo
   }
 
   private String afterMove(OwnerRecord record, Point newest) {
+    if (slot.filter(StoreSlot::isSecond).isPresent()) {
+      return "the cluster no longer used this %s, so its backups are outdated; set that key as the cluster had it last; to restore the outdated data anyway: e2d restore %s"
+          .formatted(key, newest.id());
+    }
     String text =
         record.usedSinceMove()
             ? "some members have moved their backups to %1$s, and others have gone on here, so either store may have the latest data. This one reaches revision %4$d, and e2d snapshot drill --url %1$s shows the revision there; to restore from there, set %2$s to that URL on all nodes; to restore from here: e2d restore %3$s"

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.common.text.HumanText;
+import sh.crit.e2d.internal.cluster.BackupState;
 import sh.crit.e2d.internal.cluster.BackupState.Choice;
 import sh.crit.e2d.internal.etcd.restore.LastSessions;
 import sh.crit.e2d.internal.snapshot.Backups;
@@ -40,7 +41,8 @@ public final class PairedOffers implements Backups {
   private final List<Source> sources;
   private final BothStores both;
   private final Supplier<Duration> clock;
-  private final OperatorChoice choice = new OperatorChoice();
+  private volatile Optional<Choice> asked = Optional.empty();
+  private volatile Optional<String> chosen = Optional.empty();
 
   /** The store of each backup that was offered or looked up. */
   private final Map<String, Source> located = new ConcurrentHashMap<>();
@@ -89,46 +91,73 @@ public final class PairedOffers implements Backups {
     Reading first = await(sources.getFirst());
     Reading second = await(sources.getLast());
     PairChoice decided = PairChoice.of(first.stock(), second.stock());
+    List<Offer> own = ownOffers(first, second);
     Optional<Offer> best =
         switch (decided) {
           case FIRST -> first.offer();
           case SECOND -> second.offer();
           default ->
-              Stream.concat(first.offer().stream(), second.offer().stream())
-                  .reduce((one, other) ->
-                      other.announced().isBetterThan(one.announced()) ? other : one);
+              own.stream()
+                  .reduce((one, other) -> isBetter(other, one.announced()) ? other : one)
+                  .or(second::offer);
         };
     if (best.isEmpty()) {
-      choice.withdrawUnlessFailing("");
+      withdraw();
       Optional<E2dException> failure = first.objection().or(second::objection);
       if (failure.isPresent()) {
         throw failure.get();
       }
       return sources.getFirst().backups().newest(progress);
     }
-    located.put(
-        backup(best.get().id()),
-        best.equals(first.offer()) ? sources.getFirst() : sources.getLast());
-    return Optional.of(offer(best.get(), question(decided, first, second)));
-  }
-
-  /** Returns the operator's choice or else the best state, unless there is a question. */
-  private Offer offer(Offer best, Optional<String> question) throws E2dException {
-    Optional<String> chosen = choice.chosenOver(best).map(PointId::toString);
-    if (chosen.isPresent()) {
-      BackupOffers store = sourceOf(chosen.get()).offers();
-      if (!store.isRejected(chosen.get())) {
-        return store.find(chosen.get(), false).offer();
-      }
-      choice.forgetAnswer();
+    boolean inFirst = best.equals(first.offer());
+    located.put(backup(best.get().id()), inFirst ? sources.getFirst() : sources.getLast());
+    Optional<Offer> answer = answer(own);
+    Optional<String> question = question(decided, first, second);
+    if (answer.isPresent()) {
+      return answer;
     }
     if (question.isEmpty()) {
-      choice.withdrawUnlessFailing("");
+      withdraw();
       return best;
     }
-    choice.ask(best, question.get(), true);
+    boolean sound =
+        decided != PairChoice.DIFFERENT && (inFirst ? first : second).objection().isEmpty();
+    asked = Optional.of(new Choice(best.get().announced(), question.get(), true, false, sound));
     throw new E2dException(
-        ErrorCode.PRECONDITION_FAILED, "snapshot.newest", best.id(), question.get());
+        ErrorCode.PRECONDITION_FAILED, "snapshot.newest", best.get().id(), question.get());
+  }
+
+  /** Leaves out the offer of another cluster's store, which that cluster keeps advancing. */
+  private List<Offer> ownOffers(Reading first, Reading second) {
+    return Stream.concat(
+            first.offer().stream(),
+            second.offer().stream().filter(any -> !sources.getLast().foreign().getAsBoolean()))
+        .toList();
+  }
+
+  private static boolean isBetter(Offer one, BackupState.Offer other) {
+    return one.announced().isBetterThan(other);
+  }
+
+  /** Returns the operator's choice, unless it is unusable, or a later state has appeared since. */
+  private Optional<Offer> answer(List<Offer> now) throws E2dException {
+    Optional<String> state = chosen;
+    if (state.isPresent()
+        && asked
+            .filter(then -> now.stream().noneMatch(offer -> isBetter(offer, then.newest())))
+            .isPresent()) {
+      BackupOffers store = sourceOf(state.get()).offers();
+      if (!store.isRejected(state.get())) {
+        return Optional.of(store.find(state.get(), false).offer());
+      }
+    }
+    state.ifPresent(any -> chosen = Optional.empty());
+    return Optional.empty();
+  }
+
+  private void withdraw() {
+    asked = Optional.empty();
+    chosen = Optional.empty();
   }
 
   private static Reading read(BackupOffers store, RestoreMeter progress) throws E2dException {
@@ -139,7 +168,7 @@ public final class PairedOffers implements Backups {
     } catch (E2dException e) {
       if (store
           .choice()
-          .filter(asked -> asked.required() && asked.newest().id().equals(e.subject()))
+          .filter(open -> open.required() && open.newest().id().equals(e.subject()))
           .isEmpty()) {
         throw e;
       }
@@ -245,8 +274,8 @@ public final class PairedOffers implements Backups {
 
   @Override
   public Optional<Choice> choice() {
-    return choice
-        .current()
+    return asked
+        .map(question -> chosen.isPresent() ? question.answered() : question)
         .or(() ->
             sources.stream().flatMap(source -> source.backups().choice().stream()).findFirst());
   }
@@ -254,7 +283,12 @@ public final class PairedOffers implements Backups {
   @Override
   public void release(String id) {
     located.getOrDefault(backup(id), sources.getFirst()).backups().release(id);
-    choice.answer(PointId.parse(id));
+    // A question of one store alone may be answered with a state of the other.
+    asked =
+        choice()
+            .map(open ->
+                new Choice(open.newest(), open.why(), open.required(), false, open.ofPartner()));
+    chosen = asked.map(any -> id);
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.internal.health.Cause;
 import sh.crit.e2d.internal.snapshot.BackupView;
 import sh.crit.e2d.internal.snapshot.Snapshots;
@@ -111,7 +112,10 @@ public final class PairedSnapshots extends SnapshotService {
     try {
       return first.safeguard(progress);
     } catch (E2dException e) {
-      if (Thread.currentThread().isInterrupted() || Failures.isOfEtcd(e)) {
+      // A refusal may mean that the store has later data, which the other store must not hide.
+      if (Thread.currentThread().isInterrupted()
+          || Failures.isOfEtcd(e)
+          || e.code() == ErrorCode.PRECONDITION_FAILED) {
         throw e;
       }
       progress.accept(e.getMessage() + "; using snapshot.secondary");

@@ -2,6 +2,8 @@ package sh.crit.e2d.snapshot.internal.store;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
@@ -12,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import sh.crit.e2d.api.error.E2dException;
+import sh.crit.e2d.api.error.ErrorCode;
 import sh.crit.e2d.snapshot.internal.pipeline.Failures;
 
 /** Makes the same call to two stores at once, so that one that hangs does not block the caller. */
@@ -27,7 +30,7 @@ public record BothStores(ExecutorService threads) {
    * Returns the results of the calls that succeed, in the order in which they end.
    *
    * @param grace how long the other call may still take after one has succeeded
-   * @throws E2dException the first failure, if no call succeeds
+   * @throws E2dException if no call succeeds; a failure that a retry may overcome is preferred
    */
   public <S, T> List<T> call(List<S> stores, Duration grace, StoreCall<S, T> call)
       throws E2dException {
@@ -54,7 +57,8 @@ public record BothStores(ExecutorService threads) {
       all.forEach(each -> each.cancel(true));
     }
     if (results.isEmpty()) {
-      throw failures.getFirst();
+      throw Collections.min(
+          failures, Comparator.comparing(e -> e.code() == ErrorCode.PRECONDITION_FAILED));
     }
     return results;
   }

@@ -30,8 +30,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import sh.crit.e2d.api.error.E2dException;
 import sh.crit.e2d.common.files.FileTree;
+import sh.crit.e2d.ownership.ClusterInstance;
 import sh.crit.e2d.ownership.Ownership;
 import sh.crit.e2d.ownership.Ownership.Verdict;
+import sh.crit.e2d.ownership.history.PairChoice;
 import sh.crit.e2d.ownership.node.Participant;
 import sh.crit.e2d.ownership.record.Partner;
 import sh.crit.e2d.ownership.record.StoreOwnership;
@@ -216,6 +218,51 @@ class TwoStoresTest {
     assertEquals(before, production.nodes.getFirst().offers().newest().orElseThrow().id());
     assertTrue(
         production.nodes.getFirst().service().state().problem().contains("belongs to cluster c2"));
+  }
+
+  @Test
+  void aSecondStoreThatTheClusterHasLeftIsRestoredOnlyOnCommand() throws Exception {
+    production.turn(SERVING);
+    production.turn(SERVING);
+    Site changed = new Site("n1", 0xc1, "near", "farther");
+    changed.backUp(1, 200);
+    changed.turn(SERVING);
+    changed.turn(SERVING);
+    timing.pass(Duration.ofSeconds(1));
+
+    String question = new Site("n2", 0, "near", "far").question();
+
+    assertTrue(question.contains("no longer used this snapshot.secondary"), question);
+  }
+
+  @Test
+  void aChoiceOfAnEarlierStateHolds() throws Exception {
+    String earlier = production.backUp(1, 150);
+    production.backUp(1, 200);
+    Site empty = new Site("n2", 0, "near", "far");
+    Path away = breakStore("near");
+    empty.question();
+    assertTrue(empty.services.backups().choice().orElseThrow().ofPartner());
+
+    empty.services.backups().release(empty.services.snapshots().find(earlier, null).id());
+    repair("near", away);
+
+    assertEquals(earlier, empty.newest());
+    production.backUp(0, 300);
+    assertEquals(300, empty.services.backups().newest().orElseThrow().revision());
+  }
+
+  @Test
+  void ofTwoStatesWithTheSameRevisionTheOneWithTheLaterUsersIsRestored() {
+    ClusterInstance cluster = ClusterInstance.of(1, 1, "");
+    PairChoice.Latest stale = new PairChoice.Latest(cluster, List.of(), 7, 1, 1, 2, 9, false);
+
+    assertEquals(
+        PairChoice.SECOND,
+        PairChoice.of(stale, new PairChoice.Latest(cluster, List.of(), 7, 2, 2, 3, 9, false)));
+    assertEquals(
+        PairChoice.SECOND,
+        PairChoice.of(stale, new PairChoice.Latest(cluster, List.of(), 7, 2, 2, 2, 10, false)));
   }
 
   @Test

@@ -57,7 +57,7 @@ class RecorderElectionTest {
     BackupSettings settings = bench.settings();
     RecorderElection election =
         new RecorderElection(
-            KnownStore.of(bench.url(), bench.stores, settings, timing),
+            KnownStore.of(bench.url(), bench.stores, settings, timing)::open,
             new OwnMember(bench.etcd, bench.etcd, () -> FakeEtcd.ENDPOINT, () -> name),
             timing,
             random);
