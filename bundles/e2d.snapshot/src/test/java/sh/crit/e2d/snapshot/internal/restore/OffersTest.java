@@ -22,6 +22,7 @@ import sh.crit.e2d.snapshot.internal.assembly.BackupNode;
 import sh.crit.e2d.snapshot.internal.codec.CompressionSettings;
 import sh.crit.e2d.snapshot.internal.config.FileSettings;
 import sh.crit.e2d.snapshot.internal.config.InheritedEncryption;
+import sh.crit.e2d.snapshot.internal.config.StoreSlot;
 import sh.crit.e2d.snapshot.internal.pipeline.BackupFormat;
 import sh.crit.e2d.snapshot.internal.pipeline.SampleSnapshots;
 import sh.crit.e2d.snapshot.internal.store.Disks;
@@ -112,7 +113,8 @@ class OffersTest {
         new sh.crit.e2d.internal.files.NodeFiles(dir).database(),
         Optional.empty(),
         FileSettings.OFF,
-        InheritedEncryption.DECIDED);
+        InheritedEncryption.DECIDED,
+        StoreSlot.only());
   }
 
   @Test
