@@ -36,6 +36,12 @@ class ProgrammeTest {
   }
 
   @Test
+  void aKeyFileEncryptsWithoutACaKey() {
+    assertTrue(of("--set issuer=company,keyfile=on").setUps().getFirst().has(Factor.ENCRYPTION));
+    assertTrue(of("--set tls=off,encryption=on").setUps().getFirst().has(Factor.KEYFILE));
+  }
+
+  @Test
   void namedFaultsGetThePlainestSetUpThatFitsAll() {
     Programme programme = of("--play total-loss,corruption-alarm --set size=5");
 

@@ -99,7 +99,12 @@ public final class Senseless {
   static boolean isSensible(SetUp setUp) {
     boolean hasKey =
         setUp.has(Factor.KEYFILE) || (setUp.has(Factor.TLS) && !setUp.has(Factor.ISSUER));
-    return (!setUp.has(Factor.ENCRYPTION) || (hasKey && setUp.has(Factor.BACKUPS)))
+    return fitsEarlierFactors(setUp) && (!setUp.has(Factor.ENCRYPTION) || hasKey);
+  }
+
+  /** The rules in which a value depends only on the factors before it. */
+  static boolean fitsEarlierFactors(SetUp setUp) {
+    return (!setUp.has(Factor.ENCRYPTION) || setUp.has(Factor.BACKUPS))
         && (!setUp.has(Factor.KEYFILE) || setUp.has(Factor.ENCRYPTION))
         && (!setUp.has(Factor.ISSUER) || (setUp.has(Factor.TLS) && !setUp.has(Factor.COMPANIONS)))
         && (!setUp.has(Factor.STORE) || setUp.has(Factor.BACKUPS))

@@ -25,13 +25,15 @@ public record SetUp(Map<Factor, String> values) {
     for (Factor factor : Factor.values()) {
       List<String> choices =
           pinned.containsKey(factor) ? List.of(pinned.get(factor)) : factor.drawn();
-      // A value depends only on earlier factors, so most of the millions of combinations end early.
+      // Most values depend only on earlier factors, so most of the millions of combinations end
+      // early.
       setUps =
           setUps
               .flatMap(start -> choices.stream().map(value -> start.with(factor, value)))
-              .filter(Senseless::isSensible);
+              .filter(Senseless::fitsEarlierFactors);
     }
     return setUps
+        .filter(Senseless::isSensible)
         .map(setUp -> Map.entry(setUp, Stream.of(Factor.values()).filter(setUp::has).count()))
         .sorted(Map.Entry.comparingByValue())
         .map(Map.Entry::getKey)
