@@ -33,7 +33,7 @@ record OwnerProblems(String url, HistoryInspector inspector, Points points) {
   }
 
   String ofOtherPair(Ownership ownership) {
-    return ("snapshot.secondary gets no backups, because it belongs to %s, which has another snapshot.file. Set it to a store of this cluster's own, or to off. Only if that cluster is gone, take its store: e2d snapshot --replace-newer (store %s)")
+    return "snapshot.secondary gets no backups, because it belongs to %s, which has another snapshot.file. Set it to a store of this cluster's own, or to off. Only if that cluster is gone, take its store: e2d snapshot --replace-newer (store %s)"
         .formatted(ownership.owner(), url);
   }
 

@@ -48,7 +48,8 @@ public record StoreOperation(NodeControl control) {
             .orElse("its current owner");
     List<String> effects =
         List.of(
-            control.config().stores("and") + (control.config().secondaryUrl().isEmpty() ? " is" : " are")
+            control.config().stores("and")
+                + (control.config().secondaryUrl().isEmpty() ? " is" : " are")
                 + " taken from "
                 + owner,
             "this command does not stop that cluster; if it is still"
