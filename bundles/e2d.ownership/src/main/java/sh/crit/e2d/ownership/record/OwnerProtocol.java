@@ -160,14 +160,8 @@ public final class OwnerProtocol {
     }
     History history = found.get();
     PairRule pair = new PairRule(partner, me, begun);
-    Optional<OwnerRecord> later =
-        pair.overriding(OwnerRecord.inForce(stored, history), history.timeline());
-    if (later.isPresent()) {
-      writeIfAllowed(ledger, later.get());
-      stored = ledger.read();
-    }
-    OwnerRecord own = OwnerRecord.inForce(stored, history);
-    OwnerRule rule = new OwnerRule(pair.overriding(own, history.timeline()).orElse(own), me);
+    stored = carryOver(ledger, pair, stored, history);
+    OwnerRule rule = new OwnerRule(pair.inForce(stored, history), me);
     if (me.intent() == Intent.PROBE) {
       return Ownership.of(probe.turn(ledger, rule, begun, nanos), rule.record().owner().describe());
     }
@@ -194,6 +188,18 @@ public final class OwnerProtocol {
     RestoreTrace trace =
         ruling.verdict() == Verdict.APART ? RestoreTrace.NONE : trace(rule, history);
     return ownership(ruling.verdict(), rule.record(), trace).with(ruling.finding());
+  }
+
+  /** Repeats a later claim of the other store here, and returns the record that is stored then. */
+  private static Optional<OwnerRecord> carryOver(
+      Ledger ledger, PairRule pair, Optional<OwnerRecord> stored, History history)
+      throws E2dException {
+    OwnerRecord later = pair.inForce(stored, history);
+    if (later.equals(OwnerRecord.inForce(stored, history))) {
+      return stored;
+    }
+    writeIfAllowed(ledger, later);
+    return ledger.read();
   }
 
   /** Answers for the owner, or else asks it. */

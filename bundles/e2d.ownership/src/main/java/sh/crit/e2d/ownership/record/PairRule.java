@@ -23,8 +23,9 @@ record PairRule(Partner partner, Participant me, long nowNanos) {
   /** A verdict of the other store that is older than this counts as no answer. */
   private static final Duration RECENT = Duration.ofSeconds(20);
 
-  /** Returns the record that replaces the given one, if the other store has a later claim. */
-  Optional<OwnerRecord> overriding(OwnerRecord record, long highest) {
+  /** Like {@link OwnerRecord#inForce}, but a later claim in the other store counts here too. */
+  OwnerRecord inForce(Optional<OwnerRecord> stored, History history) {
+    OwnerRecord record = OwnerRecord.inForce(stored, history);
     boolean paired = partner.seen().filter(Partner.Sighting::paired).isPresent();
     ClusterInstance owner = record.owner();
     return partner
@@ -37,7 +38,8 @@ record PairRule(Partner partner, Participant me, long nowNanos) {
                     && (other.reason() == Reason.ORDER
                         || owner.cluster().isEmpty()
                         || owner.isSame(other.owner()))))
-        .map(later -> record.following(later, highest));
+        .map(later -> record.following(later, history.timeline()))
+        .orElse(record);
   }
 
   /** Returns the ruling for a store of another pair, which the node must not even ask. */

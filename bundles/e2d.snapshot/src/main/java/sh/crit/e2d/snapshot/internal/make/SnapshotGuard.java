@@ -212,9 +212,18 @@ public final class SnapshotGuard {
       LOG.warn("etcd is waiting for the slow store{}", remedy());
     }
     if (outstanding > 0) {
-      harm().filter(any -> snapshot.outstanding() > 0).ifPresent(this::abortSnapshot);
+      delay()
+          .or(this::harm)
+          .filter(any -> snapshot.outstanding() > 0)
+          .ifPresent(this::abortSnapshot);
     }
     return snapshot.outstanding() > 0;
+  }
+
+  private Optional<String> delay() {
+    return delayed.compareTo(DELAY) >= 0 && waited.compareTo(GRACE) > 0 && !snapshot.isSpooled()
+        ? Optional.of("the other store has waited a minute for this slow one" + remedy())
+        : Optional.empty();
   }
 
   private Optional<String> harm() {
@@ -223,9 +232,6 @@ public final class SnapshotGuard {
           snapshot.isSpooled()
               ? "the disk of " + space.directory() + " hangs"
               : "the store has accepted no data for " + STALL.toSeconds() + " s" + remedy());
-    }
-    if (delayed.compareTo(DELAY) >= 0 && waited.compareTo(GRACE) > 0 && !snapshot.isSpooled()) {
-      return Optional.of("the other store has waited a minute for this slow one" + remedy());
     }
     try {
       MemberStatus member = status.run();

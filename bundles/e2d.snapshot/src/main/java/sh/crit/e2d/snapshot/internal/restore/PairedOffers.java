@@ -112,19 +112,27 @@ public final class PairedOffers implements Backups {
     boolean inFirst = best.equals(first.offer());
     located.put(backup(best.get().id()), inFirst ? sources.getFirst() : sources.getLast());
     Optional<Offer> answer = answer(own);
-    Optional<String> question = question(decided, first, second);
-    if (answer.isPresent()) {
-      return answer;
-    }
+    boolean sound =
+        decided != PairChoice.DIFFERENT && (inFirst ? first : second).objection().isEmpty();
+    return answer.isPresent()
+        ? answer
+        : Optional.of(unlessAsked(best.get(), question(decided, first, second), sound));
+  }
+
+  /**
+   * Returns the best state, or throws the question.
+   *
+   * @param sound whether the question concerns only the store that does not have the state
+   */
+  private Offer unlessAsked(Offer best, Optional<String> question, boolean sound)
+      throws E2dException {
     if (question.isEmpty()) {
       withdraw();
       return best;
     }
-    boolean sound =
-        decided != PairChoice.DIFFERENT && (inFirst ? first : second).objection().isEmpty();
-    asked = Optional.of(new Choice(best.get().announced(), question.get(), true, false, sound));
+    asked = Optional.of(new Choice(best.announced(), question.get(), true, false, sound));
     throw new E2dException(
-        ErrorCode.PRECONDITION_FAILED, "snapshot.newest", best.get().id(), question.get());
+        ErrorCode.PRECONDITION_FAILED, "snapshot.newest", best.id(), question.get());
   }
 
   /** Leaves out the offer of another cluster's store, which that cluster keeps advancing. */

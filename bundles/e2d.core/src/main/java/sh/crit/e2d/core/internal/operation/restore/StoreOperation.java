@@ -37,6 +37,11 @@ public record StoreOperation(NodeControl control) {
                 && seen.etcd().data().value().filter(DataDescriptor::isAbsent).isPresent());
   }
 
+  private String taken(String owner) {
+    String verb = control.config().secondaryUrl().isEmpty() ? "is" : "are";
+    return "%s %s taken from %s".formatted(control.config().stores("and"), verb, owner);
+  }
+
   private PreparedOperation plan(Observation seen) {
     String owner =
         seen.peers()
@@ -48,10 +53,7 @@ public record StoreOperation(NodeControl control) {
             .orElse("its current owner");
     List<String> effects =
         List.of(
-            control.config().stores("and")
-                + (control.config().secondaryUrl().isEmpty() ? " is" : " are")
-                + " taken from "
-                + owner,
+            taken(owner),
             "this command does not stop that cluster; if it is still"
                 + " running, both clusters will accept writes (split brain)",
             seen.etcd()
