@@ -70,11 +70,12 @@ record PairRule(Partner partner, Participant me, long nowNanos) {
                     || Stream.concat(Stream.of(history.cluster()), record.replaced().stream())
                         .anyMatch(owner -> owner.cluster().equals(cluster)))
             .isPresent();
-    // A takeover frees the first store. It reaches another pair's store only after a choice.
-    boolean ordered =
-        me.intent() == Participant.Intent.ORDER
-            && (me.role() == Role.SERVING || !partner.isFirst());
-    return !partner.isNamedIn(record) && !ordered && !rule.isOwner() && !onOwnMachines && !chosen;
+
+    return !partner.isNamedIn(record)
+        && me.intent() != Participant.Intent.ORDER
+        && !rule.isOwner()
+        && !onOwnMachines
+        && !chosen;
   }
 
   /** Returns the ruling, or a weaker one if it would take the store and the pair forbids that. */

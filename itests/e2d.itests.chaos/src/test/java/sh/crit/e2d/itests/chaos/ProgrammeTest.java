@@ -51,7 +51,7 @@ class ProgrammeTest {
   @Test
   void aChangedFileGetsACompanionThatEncrypts() {
     assertEquals(
-        List.of("tls=on", "backups=on", "encryption=on", "companions=1", "files=on"),
+        List.of("backups=on", "encryption=on", "companions=1", "files=on", "keyfile=on"),
         of("--play change-file,fragment,order-defrag --set size=3").setUps().get(0).special());
   }
 

@@ -2,6 +2,7 @@ package sh.crit.e2d.snapshot.internal.assembly;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -39,6 +40,7 @@ import sh.crit.e2d.snapshot.internal.service.BackupRunner;
 import sh.crit.e2d.snapshot.internal.service.BackupScheduler;
 import sh.crit.e2d.snapshot.internal.service.StoreSurvey;
 import sh.crit.e2d.snapshot.internal.service.UsersCheck;
+import sh.crit.e2d.snapshot.internal.status.BackupStatus;
 import sh.crit.e2d.snapshot.internal.store.KnownStore;
 import sh.crit.e2d.snapshot.internal.store.StoreWatchdog;
 
@@ -63,6 +65,7 @@ final class WritingParts {
   final BackupRepair repair;
   final Optional<RecordingCheck> check;
   private final UsersCheck users;
+  private final AtomicBoolean recorderFailed = new AtomicBoolean();
   private final StoreParts store;
   private final BackupSettings settings;
   private final KnownStore known;
@@ -140,8 +143,7 @@ final class WritingParts {
   private Recorder recorder(StoreWatchdog watchdog) {
     Recorder.Sources sources = store.sources(watchdog::open);
     Recorder made =
-        new Recorder(
-            settings.deltaInterval(), sources, timing, queue::request, known.status()::recorded);
+        new Recorder(settings.deltaInterval(), sources, timing, queue::request, this::recorded);
     made.reach().onStored(known.status()::changesSeen);
     made.watchUsers(store.users);
     made.measureBacklogIn(settings.database());
@@ -152,6 +154,16 @@ final class WritingParts {
     });
     made.onRollback(store.history::reportDivergence);
     return made;
+  }
+
+  /** Retries a failed backup when the store takes changes again, instead of after its backoff. */
+  private void recorded(String reach, String problem) {
+    known.status().recorded(reach, problem);
+    if (recorderFailed.getAndSet(!problem.isEmpty())
+        && !reach.isEmpty()
+        && known.status().has(BackupStatus.Topic.BACKUP)) {
+      queue.request(BackupCause.CHECK);
+    }
   }
 
   /**

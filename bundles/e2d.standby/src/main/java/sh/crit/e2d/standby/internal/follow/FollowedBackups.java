@@ -182,7 +182,12 @@ public final class FollowedBackups implements Backups {
 
   @Override
   public Optional<Offer> newest(RestoreMeter progress) throws E2dException {
-    Optional<String> source = source(parts);
+    Optional<String> source;
+    try {
+      source = isChosen() ? Optional.empty() : source(parts);
+    } catch (E2dException e) {
+      return Optional.of(withoutFirstStore(e, progress));
+    }
     if (source.isPresent()) {
       return Optional.of(newest(parts, source.get(), progress));
     }
@@ -191,6 +196,28 @@ public final class FollowedBackups implements Backups {
       throw missing(parts.node().ownStore(), "has no backup of the cluster that has taken over");
     }
     return offer;
+  }
+
+  /** Whether the operator has chosen to restore from one of two stores alone. */
+  private boolean isChosen() {
+    return own.choice().filter(choice -> choice.ofPartner() && choice.made()).isPresent();
+  }
+
+  /**
+   * Lets the operator choose a backup in the second store, although the first cannot tell whether a
+   * standby has taken over. Nothing is restored without that choice.
+   */
+  private Offer withoutFirstStore(E2dException failure, RestoreMeter progress) throws E2dException {
+    if (failure.code() != ErrorCode.UNREACHABLE || !parts.node().follow().isEmpty()) {
+      throw failure;
+    }
+    try {
+      return own.newest(progress)
+          .filter(any -> own.choice().filter(BackupState.Choice::made).isPresent())
+          .orElseThrow(() -> failure);
+    } catch (E2dException e) {
+      throw e.code() == ErrorCode.PRECONDITION_FAILED ? e : failure;
+    }
   }
 
   private static E2dException missing(String url, String what) {

@@ -153,7 +153,11 @@ final class OwnerTurns {
       return;
     }
     membersAtRest = members;
-    Participant now = self.of(known, participant.map(c -> c.instance().term()).orElse(0L));
+    Participant now =
+        self.of(
+            known,
+            participant.map(c -> c.instance().term()).orElse(0L),
+            participant.flatMap(c -> c.past().chosen()));
     if (!participant.equals(Optional.of(now))) {
       turns.refresh();
     }

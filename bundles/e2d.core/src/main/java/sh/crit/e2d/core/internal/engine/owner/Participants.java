@@ -30,8 +30,9 @@ import sh.crit.e2d.ownership.node.Participant;
 record Participants(EngineConfig config, EngineState at, OwnerParts parts, MemberNodes nodes) {
   /**
    * @param lastTerm the last known Raft term, used if etcd has no quorum and reports no term
+   * @param lastChosen the operator's last known choice, which holds while the store is read again
    */
-  Participant of(NodeOwnership known, long lastTerm) {
+  Participant of(NodeOwnership known, long lastTerm, Optional<String> lastChosen) {
     long cluster = known.cluster();
     long term =
         nodes
@@ -53,7 +54,9 @@ record Participants(EngineConfig config, EngineState at, OwnerParts parts, Membe
             place(cluster, fingerprints),
             nodes.states(),
             at.decision().start());
-    return cluster == 0 ? me.with(me.past().withChosen(chosen())) : me;
+    Optional<String> chosen =
+        chosen().or(() -> lastChosen.filter(any -> at.seen().backup().value().isEmpty()));
+    return cluster == 0 ? me.with(me.past().withChosen(chosen)) : me;
   }
 
   /** Returns the cluster whose backup the operator has chosen, on this node or on another. */
