@@ -17,6 +17,8 @@ import sh.crit.e2d.snapshot.internal.store.StoreLane;
 /** The services that the rest of e2d uses, for a node with one store or with two. */
 public record StoreServices(Snapshots snapshots, Backups backups, StoreOwnership ownership) {
   /**
+   * Combines the stores.
+   *
    * @param stores the first store, and perhaps a second
    * @param threads runs the calls that go to both stores
    * @param clock a monotonic clock
